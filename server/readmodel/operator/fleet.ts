@@ -13,7 +13,7 @@ import { CREATED, facilityCreated, type Created } from "../facility/deals.ts";
 import { leasesAfter } from "../lease/leases.ts";
 import { ALL } from "../pages.ts";
 import type { IdentityIndex } from "../registry/identityIndex.ts";
-import { listLots, lotsAfter, lotsWith, type ListedLot } from "../registry/lots.ts";
+import { listLots, lotsAfter, lotsWith } from "../registry/lots.ts";
 import type { WithRoom } from "../registry/room.ts";
 import { epochsBefore } from "../telemetry/epochs.ts";
 import type { GapReader } from "../telemetry/metricGaps.ts";
@@ -159,8 +159,8 @@ async function factsOf(view: View, reported: Reported, operator: string | undefi
     return isTroubled && stage !== "Retired" ? -1 : LOT_STAGES.indexOf(stage);
   };
   lots.sort((one, other) => rankOf(one) - rankOf(other));
-  const isPlanned = ({ commissionedAt }: ListedLot) => Number(BigInt(commissionedAt) > nowAt);
-  const order = [...lots, ...uncounted.toSorted((one, other) => isPlanned(one) - isPlanned(other))]
+  // The others keep the order of their ids, so that no later lot gets ahead of an earlier one by what it states.
+  const order = [...lots, ...uncounted]
     .sort((one, other) => Number(one.isRetired) - Number(other.isRetired))
     .map(({ lotId }) => lotId);
   return { nowAt, lots, uncounted, order, rents, payees, reported, days: reported.days };

@@ -163,10 +163,9 @@ export interface LotFilter {
   readonly wasAttested?: boolean | undefined;
 }
 
-/** As much of a lot as puts it in its place in a list. */
-export type ListedLot = Pick<LotDetail, "lotId" | "commissionedAt" | "isRetired">;
+type ListedLot = Pick<LotDetail, "lotId" | "isRetired">;
 
-/** Like `lotsAfter`, without the details, which cost ten times as much. */
+/** Like `lotsAfter`, without the details, which take several queries for each lot. */
 export async function listLots(
   { db }: View,
   filter: Omit<LotFilter, "evidenceClass">,
@@ -199,8 +198,7 @@ export async function listLots(
     ...where(filter.isCounted, (is) => `${lotCounts(operator && bound(operator))} = ${is}`),
   ];
   const { rows } = await db.query<ListedLot>(
-    `select ${LOT_ID} "lotId", ${registered.text("lot.commissionedAt")} "commissionedAt",
-       ${lotIsRetired(LOT_ID)} "isRetired"
+    `select ${LOT_ID} "lotId", ${lotIsRetired(LOT_ID)} "isRetired"
      from events l where ${[registered.is, `${LOT_ID}::int8 > $1`, ...conditions].join(" and ")}
      order by ${LOT_ID}::int8 limit $2`,
     values,

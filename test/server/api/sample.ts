@@ -217,6 +217,7 @@ const lot = (lotId: bigint): api.LotDetail => ({
   evidenceClass: 2,
   valuedEvidenceClass: 2,
   sealedHostCount: 1,
+  noRoom: "ReportsFull" as const,
   levels: [
     { level: 1, expiresAt: "1900000000" },
     { level: 2, expiresAt: "1900000000" },

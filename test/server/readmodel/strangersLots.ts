@@ -178,9 +178,9 @@ describe("read model beside a stranger's lots", () => {
       expect(idsOf(rows)).to.deep.equal([ATTESTED, BOUGHT, WAITING, PLANNED, "2"]);
       expect(rows.map(({ isCounted }) => isCounted)).to.deep.equal([true, true, true, true, false]);
       expect(rows[4]).to.include({ gpuCount: 256, stage: "Unattested", leaseId: "2" });
-      expect(idsOf(await model.fleetLots(undefined, 0, 3))).to.deep.equal([ATTESTED, BOUGHT, "1"]);
+      expect(idsOf(await model.fleetLots(undefined, 0, 6))).to.deep.equal([ATTESTED, BOUGHT, "1", "2", "3", "4"]);
       const [last, ...none] = await model.fleetLots(undefined, STRANGE_COUNT + 4, 12);
-      expect([last?.stage, none]).to.deep.equal(["Planned", []]);
+      expect([last?.lotId, none]).to.deep.equal([TOO_LARGE, []]);
     });
 
     it("all lots, bonds, sites and hosts by id, or else those that count", async () => {
