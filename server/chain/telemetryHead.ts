@@ -122,15 +122,18 @@ function later<Row extends Pick<HeadRow, "block" | "logIndex">>(a: Row | undefin
 /** Reports and notices have their epoch in the same field. */
 const FILED_EPOCH = `${eventSql("telemetry", "Submitted", "e").text("epoch")}::int8`;
 
-/** The newest filing of this epoch or an earlier one. */
+/** The newest filing of this epoch or an earlier one that was not rolled back. */
 async function filingUpTo<Name extends FilingRow["name"]>(
   db: Db,
   epoch: bigint,
   names: readonly Name[],
 ): Promise<Extract<FilingRow, { name: Name }> | undefined> {
+  const resolved = eventSql("telemetry", "Resolved", "r");
   const { rows } = await db.query<Extract<FilingRow, { name: Name }>>(
     `select ${COLUMNS} from events e join blocks b on b.number = e.block
      where e.contract = 'telemetry' and e.name = any ($1::text[]) and ${FILED_EPOCH} <= $2
+       and not exists (select 1 from events r where ${resolved.is} and ${resolved.text("rolledBack")}::boolean
+         and ${resolved.text("epoch")}::int8 <= ${FILED_EPOCH} and (r.block, r.log_index) > (e.block, e.log_index))
      order by ${FILED_EPOCH} desc, e.block desc, e.log_index desc limit 1`,
     [names, epoch],
   );
