@@ -16,6 +16,7 @@ const MEASURES: Record<Group, () => Promise<Row[]>> = {
   history: async () => (await import("./bench/history.ts")).historyRows(log, data),
   tabs: async () => (await import("./bench/tabs.ts")).tabsRows(log, data, scale),
   scale: async () => (await import("./bench/scale.ts")).scaleRows(log, scale),
+  strangers: async () => (await import("./bench/strangers.ts")).strangerRows(log),
 };
 
 const rows: Row[] = [];

@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 
 /** The groups of measurements; each gives a set of rows. */
-export const GROUPS = ["gas", "ingest", "epoch", "api", "history", "tabs", "scale"] as const;
+export const GROUPS = ["gas", "ingest", "epoch", "api", "history", "tabs", "scale", "strangers"] as const;
 
 export type Group = (typeof GROUPS)[number];
 
@@ -32,7 +32,7 @@ export function readBenchOptions(args: string[]): BenchOptions {
     .addOption(
       new Option("--only <groups...>", "measure only these groups")
         .choices(GROUPS)
-        .default(GROUPS.filter((group) => group !== "scale")),
+        .default(GROUPS.filter((group) => group !== "scale" && group !== "strangers")),
     )
     .option("--json", "print only the results on standard output, as JSON", false)
     .option(
