@@ -1,4 +1,5 @@
 import type { Contracts } from "../protocol/contracts.ts";
+import { filingAt } from "../protocol/filingAt.ts";
 
 /** The number of lots that are queried at once. */
 const GROUP_COUNT = 200n;
@@ -15,8 +16,21 @@ export function listedLots(contracts: Contracts): LotsOf {
 }
 
 /**
+ * The lots to try first if the registry is long: those of the last report, to which only an auditor can add. They are only
+ * a hint, so there are none if the node does not give that report.
+ */
+export async function likelyLots({ telemetry }: Contracts, registeredCount: bigint): Promise<bigint[]> {
+  if (registeredCount <= GROUP_COUNT) return [];
+  try {
+    return (await filingAt(telemetry, await telemetry.lastEpoch())).meters.map(({ lotId }) => lotId);
+  } catch {
+    return [];
+  }
+}
+
+/**
  * Finds the lots of a facility, ascending. A facility says only how many it has, and anyone can make the registry longer.
- * So the registry is searched only when the lots that were found before are not all of them any more.
+ * So the registry is searched only when neither the lots that were found before nor the reported ones are all of them.
  */
 function lotsBy(contracts: Contracts, counter: "lotCount" | "listedCount", test: "isPledged" | "isListed"): LotsOf {
   const known = new Map<string, bigint[]>();
@@ -29,6 +43,7 @@ function lotsBy(contracts: Contracts, counter: "lotCount" | "listedCount", test:
     const count = Number(await facility[counter]());
     const found = new Set(await ownAmong(known.get(address) ?? []));
     const lastId = found.size < count ? await contracts.registry.lotCount() : 0n;
+    for (const lotId of await ownAmong(await likelyLots(contracts, lastId))) found.add(lotId);
     // The newest lots come first, since a lot is mostly pledged soon after it was registered.
     for (let topId = lastId; topId > 0n && found.size < count; topId -= GROUP_COUNT) {
       const length = Number(topId < GROUP_COUNT ? topId : GROUP_COUNT);

@@ -1,6 +1,8 @@
 import { formatEther, type JsonRpcProvider } from "ethers";
 
+import type { Telemetry } from "../../types/telemetry/Telemetry.ts";
 import { Failure } from "../base/failure.ts";
+import { filingAt } from "../protocol/filingAt.ts";
 import { counted } from "../protocol/plural.ts";
 
 // For how long a gas key can still pay. Checks, logs, metrics and notices all use this estimate.
@@ -39,15 +41,31 @@ export interface GasRunway {
   readonly hourCount: number;
 }
 
-/** The present costs. Before there is a deployment, leave `registry` out: one lot is then assumed. */
+/**
+ * The present costs, for the lots of the last report. Anyone can register more lots, and those cost no key anything.
+ * Before there is a deployment, leave the contracts out. One lot is assumed then, and before the first report.
+ */
 export async function readGasCosts(
   provider: Pick<JsonRpcProvider, "getFeeData">,
   registry?: { lotCount(): Promise<bigint> },
+  telemetry?: Telemetry,
 ): Promise<GasCosts> {
-  const [{ gasPrice, maxFeePerGas }, lotCount = 0n] = await Promise.all([provider.getFeeData(), registry?.lotCount()]);
+  const [{ gasPrice, maxFeePerGas }, registeredCount = 0n] = await Promise.all([
+    provider.getFeeData(),
+    registry?.lotCount(),
+  ]);
+  // If the node does not give the report, all registered lots count. The estimate is then too short, and never too long.
+  const lotCount =
+    telemetry === undefined || registeredCount <= 1n
+      ? registeredCount
+      : await countReportedLots(telemetry).catch(() => registeredCount);
   const priceWei = gasPrice ?? maxFeePerGas;
   if (priceWei === null) throw new Failure("Chain_NoGasPrice", "the node names no price of gas; use another node");
   return { priceWei, offerWei: maxFeePerGas ?? priceWei, lotCount: lotCount > 1n ? lotCount : 1n };
+}
+
+async function countReportedLots(telemetry: Telemetry): Promise<bigint> {
+  return BigInt((await filingAt(telemetry, await telemetry.lastEpoch())).meters.length);
 }
 
 /** The whole hours for which a balance pays, rounded down. */

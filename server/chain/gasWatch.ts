@@ -1,9 +1,10 @@
 import type { JsonRpcProvider } from "ethers";
 
+import type { Telemetry } from "../../types/telemetry/Telemetry.ts";
 import { messageOf } from "../base/failure.ts";
 import { gasFinding, readGasCosts, readGasRunway, type GasCosts, type GasDuty, type GasRunway } from "./gasRunway.ts";
 
-// Follows a gas key's balance with few requests: five an hour while the key has enough.
+// Follows a gas key's balance with few requests: it looks once an hour while the key has enough.
 
 const USUAL_MS = 3_600_000;
 /** A key that cannot pay, or has just paid, is read again after this time, so that new money is seen soon. */
@@ -12,6 +13,8 @@ const SOON_MS = 60_000;
 export interface GasWatchOptions {
   readonly provider: Pick<JsonRpcProvider, "getFeeData" | "getBalance">;
   readonly registry: { lotCount(): Promise<bigint> };
+  /** Without it, all registered lots count instead of the reported ones. */
+  readonly telemetry?: Telemetry;
   readonly address: string;
   readonly duty: GasDuty;
   /** Gets a warning once an hour while the key is low, and at once when it gets worse. */
@@ -27,7 +30,7 @@ export interface GasWatch {
 }
 
 export function watchGas(options: GasWatchOptions): GasWatch {
-  const { provider, registry, address, duty, log, nowMs = () => performance.now() } = options;
+  const { provider, registry, telemetry, address, duty, log, nowMs = () => performance.now() } = options;
   let runway: GasRunway | undefined;
   let priced: { costs: GasCosts; atMs: number } | undefined;
   let told: { state: string; atMs: number } | undefined;
@@ -49,7 +52,7 @@ export function watchGas(options: GasWatchOptions): GasWatch {
       [lookedMs, isSpent] = [nowMs(), false];
       try {
         if (priced === undefined || lookedMs - priced.atMs >= USUAL_MS)
-          priced = { costs: await readGasCosts(provider, registry), atMs: lookedMs };
+          priced = { costs: await readGasCosts(provider, registry, telemetry), atMs: lookedMs };
         runway = await readGasRunway(provider, address, duty, priced.costs);
         const { state, text, remedy } = gasFinding("the gas key", runway);
         if (state !== "ok") tell(state, `${text}. ${remedy!}`);

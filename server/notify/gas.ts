@@ -56,7 +56,7 @@ export function gasWatch(api: ApiClient, rpc: string, wanted: GasKeys, nowMs: ()
     try {
       const contracts = contractsAt(deployment.addresses, provider);
       const { keys, unknown = [] } = await keysOf(contracts, deployment.chainId);
-      const costs = await readGasCosts(provider, contracts.registry);
+      const costs = await readGasCosts(provider, contracts.registry, contracts.telemetry);
       const notices = unknown.map(unknownKeyNotice);
       for (const { address, whose, duties } of keys) {
         const balanceWei = await provider.getBalance(address);

@@ -62,6 +62,17 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
   const get = <T>(path: string) => api.request<T>("GET", path);
   const own = async <T>(path: string, field: string) =>
     account === undefined ? [] : await api.list<T>(path, "after", { [field]: account });
+  /** Anyone can pass any number of lots to the account. Those that were never attested cause no notice, and are not read. */
+  const ownLots = async (): Promise<LotDetail[]> => {
+    if (account === undefined) return [];
+    try {
+      return await api.list<LotDetail>("v1/lots", "after", { operator: account, isCounted: "true" });
+    } catch (error) {
+      // An older server does not know the filter.
+      if (codeOf(error) !== "Request_Invalid") throw error;
+      return await own<LotDetail>("v1/lots", "operator");
+    }
+  };
   const failedCounts = new Map<string, number>();
   const watchLoans = loanWatch(api);
   const gasWatches = (watched.gasKeys ?? []).map((keys) => ({
@@ -149,7 +160,7 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
     const all = await api.list<Facility>("v1/facilities", "after");
     const money = moneyOf(summary.assetDecimalCount, all.find(({ asset }) => asset === summary.asset)?.assetSymbol);
     const notices: Notice[] = [];
-    const lots = (await own<LotDetail>("v1/lots", "operator")).filter(({ isRetired }) => !isRetired);
+    const lots = (await ownLots()).filter(({ isRetired }) => !isRetired);
     for (const alert of await own<Alert>("v1/alerts", "operator")) notices.push(alertNotice(alert, money));
     if (account !== undefined && summary.lastEpoch !== null)
       notices.push(...(await lostTime(account, lots, summary.lastEpoch)));

@@ -88,9 +88,11 @@ async function run(options: Options): Promise<void> {
     const signer = new ReplacingSigner(key, provider, feeRulesOf(config));
     const runner = turnRunner(signer, provider);
     const contracts = contractsAt(deployment.addresses, runner);
+    const { registry, telemetry } = contractsAt(deployment.addresses, provider);
     const gas = watchGas({
       provider,
-      registry: contractsAt(deployment.addresses, provider).registry,
+      registry,
+      telemetry,
       address: key.address,
       duty: "keeper",
       log: (line) => void process.stderr.write(`rackbond: keeper: warning: ${line}\n`),

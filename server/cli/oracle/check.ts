@@ -79,7 +79,8 @@ async function checkOracle(config: Config, folder: string | undefined, closing: 
   await add("Clock", () => clockFinding(config, provider, chainId));
   if (keys === undefined) return lines;
   await add("Gas", async () => {
-    const costs = await readGasCosts(provider, deployment && contractsAt(deployment.addresses, provider).registry);
+    const contracts = deployment && contractsAt(deployment.addresses, provider);
+    const costs = await readGasCosts(provider, contracts?.registry, contracts?.telemetry);
     const finding = gasFinding("the gas key", await readGasRunway(provider, keys.gas.address, "oracle", costs));
     if (deployment !== undefined || finding.state === "ok") return finding;
     return { ...finding, state: "todo", remedy: `${finding.remedy!}, unless the platform's deployment does` };

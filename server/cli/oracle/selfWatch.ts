@@ -34,7 +34,8 @@ export function watchSelf(
 ): SelfWatch {
   const { address: reportAddress, gasAddress, log } = options;
   const peers = openPeerProbes(options);
-  const gas = watchGas({ provider, registry: contracts.registry, address: gasAddress, duty: "oracle", log });
+  const { registry, telemetry } = contracts;
+  const gas = watchGas({ provider, registry, telemetry, address: gasAddress, duty: "oracle", log });
   let timer: NodeJS.Timeout | undefined;
   return {
     facts: () => ({

@@ -115,7 +115,7 @@ export interface GasKey {
 export type ReadGasKey = GasKey & { readonly runway: GasRunway | undefined };
 
 export async function readGasKeys({ provider, contracts }: Network, keys: readonly GasKey[]): Promise<ReadGasKey[]> {
-  const costs = await readGasCosts(provider, contracts.registry);
+  const costs = await readGasCosts(provider, contracts.registry, contracts.telemetry);
   return await Promise.all(
     keys.map(async (key) => ({
       ...key,
