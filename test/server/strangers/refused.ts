@@ -1,0 +1,58 @@
+import type { FunctionName } from "./stranger.ts";
+
+const named = (contract: string, verbs: string) =>
+  verbs.split(" ").map((verb) => `${contract}.${verb}` as FunctionName);
+
+/** The functions without a case, by reason. Each is still called with all fields at either end, and must refuse that. */
+export const WITHOUT_CASE: Readonly<Record<string, readonly FunctionName[]>> = {
+  "the access manager checks the caller's role itself": [
+    ...named("authority", "cancel consumeScheduledOp execute grantRole revokeRole schedule"),
+    ...["registry", "telemetry", "facilities", "gate", "valuation", "computeIndex", "markets", "bonds", "disputes"]
+      .concat("exchange", "vault", "currencies", "referenceRates", "facility", "classToken")
+      .flatMap((contract) => named(contract, "setAuthority")),
+  ],
+  "only another contract or the deployer may call it": [
+    ...named("leases", "link setFactory remit remitCapped foreclose endOptions endSubordinate"),
+    ...named("facilities", "cloneNext"),
+    ...named("facility", "initialize setTerms setLetting setOwnership setDebtTerms setCurrencies payClaim redeem"),
+    ...named("classToken", "initialize mint burn accrue accrueLoss"),
+    ...named("vault", "keepToSeniors"),
+    ...named("faults", "replace"),
+  ],
+  "only a party that a deal or an office has named may call it": [
+    ...named("facility", "draw refinance withdraw payOff releaseLost"),
+    ...named("facilities", "nameSuccessor"),
+    ...named("classToken", "keepSeat freeSeat"),
+    ...named("gate", "revoke"),
+  ],
+  "it takes only what oracles, publishers or an auditor have signed": [
+    ...named("telemetry", "submit skip"),
+    ...named("faults", "proveDoubled proveFallenCounter proveFalseLeaf proveFalseSignature proveTwoReports"),
+    ...named("computeIndex", "fix"),
+    ...named("statements", "record withdraw"),
+    ...named("compute", "prove"),
+  ],
+  "it needs a whole day of reports, and stores only what they say": [
+    ...named("valuation", "observe"),
+    ...named("lotFeed", "update"),
+  ],
+  "it needs a facility that raises money, has broken a covenant or winds up, which a stranger cannot bring about": [
+    ...named("facility", "subscribe startFunding startPerforming declareFailed refund ratchet declareRelated"),
+    ...named("facility", "declareLtv declareCoverage declareCountry declareAmortisation declareVacant"),
+    ...named("facility", "declareInterestDefault declareMaturityDefault cureLtv cureCoverage cureCountry"),
+    ...named("facility", "release completePurchase startAuction buy buyLet buySeen close"),
+    ...named("vault", "refund buyClaim"),
+    ...named("bonds", "settleLoss"),
+  ],
+  "it needs a fall in the price of shares": named("markets", "flag unflag liquidate bid"),
+  "it needs a fresh value days after a request, and this world has only hours of reports": named(
+    "vault",
+    "fulfil redeem withdraw",
+  ),
+  "it needs an account that an office has declared lost": [
+    ...named("markets", "recover"),
+    ...named("vault", "recover"),
+  ],
+  "it needs a currency that an office has listed": named("currencies", "fix convertIndex"),
+  "it needs a payment that the token has refused": named("compute", "collect"),
+};
