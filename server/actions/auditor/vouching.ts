@@ -1,10 +1,11 @@
-import { INVENTORY_LEVEL, type SeenBoard } from "../../audit/inventory.ts";
+import type { SeenBoard } from "../../audit/inventory.ts";
 import { countListedGpus, isFutureDay, isWrongCount } from "../../audit/statedLot.ts";
 import { isSameModel } from "../../protocol/hardware/gpuModels.ts";
 import { isOtherModel } from "../../protocol/hardware/modelNames.ts";
 import { demand } from "../../protocol/refusal.ts";
 import type { NamedDevice } from "../../protocol/telemetry/identityTree.ts";
 import { chainTimeAt, type Effect } from "../action.ts";
+import { isFacilityRenewal, isInFacility } from "../duplicates/taken.ts";
 import type { Text } from "../figures.ts";
 import { bothLanguages } from "../operator/amounts.ts";
 import { futureDayText, wrongCountText } from "./contradictions.ts";
@@ -59,14 +60,13 @@ export interface Vouching {
  * Compares a lot's registration with the evidence, and refuses a contradiction.
  *
  * A facility cannot release a lot to have it registered anew, and without evidence its investors would lose the lot's
- * value. So there a wrong day or count is a warning. Any other lien excuses nothing: the operator itself can hold it.
+ * value. So there a wrong day or count is a warning.
  */
 export async function compareRegistration(
   chain: RegistryChain,
   lotId: bigint,
   { boards, hasEachGpu = false, rows = [], hasInvoices = false }: Evidence,
 ): Promise<Vouching> {
-  const { registry, facilities } = chain.contracts;
   const lot = await readRegistration(chain, lotId);
   const models = [...new Set(rows.map(({ model }) => model))];
   const otherModel = models.find((model) => model !== undefined && isOtherModel(model, lot.modelName));
@@ -76,13 +76,10 @@ export async function compareRegistration(
   });
 
   const differences = new Map<StatedField, Text>();
-  const holder = await registry.lienHolder(lotId);
   const listedCount = boards && countListedGpus(boards);
   if (isWrongCount(lot.gpuCount, listedCount)) {
     const text = wrongCountText(lot, listedCount);
-    // A swap voids level 1, so this does not excuse a list that was shortened after its attestation.
-    const wasAttested = (await registry.attestations(lotId, INVENTORY_LEVEL)).expiresAt !== 0n;
-    demand(wasAttested && (await facilities.isFacility(holder)), "Inventory_WrongCount", {
+    demand(await isFacilityRenewal(chain, lotId), "Inventory_WrongCount", {
       en: `${text.en} Nothing was attested. Ask the operator to swap in a list of that length, or to register the lot anew once it is free of any lien.`,
       ja: `${text.ja}証明は行われていません。同じ数の一覧に差し替えるか、担保権の解除後にロットを登録し直すようGPU事業者に依頼してください。`,
     });
@@ -90,7 +87,8 @@ export async function compareRegistration(
   }
   if (isFutureDay(lot.commissionedAt, await chainTimeAt(chain))) {
     const text = futureDayText(lot);
-    demand(await facilities.isFacility(holder), "Inventory_NotInService", {
+    // No swap can correct the day, so this also passes after a repair.
+    demand(await isInFacility(chain, lotId), "Inventory_NotInService", {
       en: `${text.en} Nothing was attested. Ask the operator to correct that day, which it can while the lot is free of any lien.`,
       ja: `${text.ja}証明は行われていません。稼働開始日の修正をGPU事業者に依頼してください。修正できるのは担保権がない間だけです。`,
     });
@@ -106,6 +104,7 @@ export async function compareRegistration(
   };
   const fields = Object.keys(FIELDS) as StatedField[];
   const unchecked = fields.filter((field) => isChecked[field] !== true && !differences.has(field));
+  const holder = await chain.contracts.registry.lienHolder(lotId);
   return {
     effects: await describeRegistration(chain, lot),
     warnings: [

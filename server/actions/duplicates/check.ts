@@ -24,6 +24,7 @@ import { canonicalDeviceName, identityAnchor } from "../../protocol/telemetry/id
 import type { DeviceList } from "../../protocol/telemetry/deviceList.ts";
 import type { Text } from "../figures.ts";
 import { blockTimesOf, readListings, searchLists, type ListedChain } from "./lists.ts";
+import { demandNotTaken } from "./taken.ts";
 import { withVerifiedLists } from "./verified.ts";
 import { DUPLICATE_WORDS as WORDS } from "./words.ts";
 
@@ -164,11 +165,19 @@ export async function compareLot(given: ListedChain, check: LotCheck): Promise<C
   if (others.length === 0) return { warnings: [], others, unknown: [], hadEvidence };
   const presentRoot = own.find(isInUse)?.root;
   const ownBoardsOf = onceByRoot(async (root) => boards ?? (await given.boardsOf?.(root)));
+  const present = purpose === "attest" && presentRoot !== undefined ? await ownBoardsOf(presentRoot) : undefined;
+  const presentNames = new Set([...(present ?? []).flatMap(namesOf), ...seen.flatMap(({ names }) => names)]);
+  const sharedByRoot = new Map<Hex, string[]>();
   const chain: ListedChain = {
     ...given,
-    boardsOf: async (root) => await (root === presentRoot ? ownBoardsOf : given.boardsOf)?.(root),
+    async boardsOf(root) {
+      const found = await (root === presentRoot ? ownBoardsOf : given.boardsOf)?.(root);
+      const shared = (found ?? []).flatMap(({ name }) => (presentNames.has(name) ? name : []));
+      if (shared.length > 0) sharedByRoot.set(root, shared);
+      return found;
+    },
   };
-  const registered = await registeredNames(chain, own, seen);
+  const registered = await registeredNames(chain, own);
   const listings = registered.size === 0 ? own : [...own, ...others];
   const { namesIn, unknown } = await searchLists(chain, listings, ({ name }) => registered.get(name));
   const overlaps = await overlapsAmong(listings, namesIn, lotId);
@@ -197,6 +206,8 @@ export async function compareLot(given: ListedChain, check: LotCheck): Promise<C
       throw new Refusal("Attestation_OtherLot", { ...text, name: names[0]!, lotId: otherId });
     if (!warnings.has(`${isAtRisk} ${otherId}`)) warnings.set(`${isAtRisk} ${otherId}`, text);
   }
+  const sharing = others.filter(({ root, wasAttested }) => wasAttested && sharedByRoot.has(root));
+  await demandNotTaken(chain, lotId, new Map(sharing.map((one) => [one, sharedByRoot.get(one.root)!])));
   return {
     warnings: [...warnings.values(), ...WORDS.unknown([...unknown])],
     others,
@@ -206,11 +217,7 @@ export async function compareLot(given: ListedChain, check: LotCheck): Promise<C
 }
 
 /** The name under which a lot registered each GPU, by all names of that GPU. */
-async function registeredNames(
-  { boardsOf }: ListedChain,
-  own: readonly Listing[],
-  seen: NonNullable<LotCheck["seen"]>,
-): Promise<Map<string, string>> {
+async function registeredNames({ boardsOf }: ListedChain, own: readonly Listing[]): Promise<Map<string, string>> {
   const registered = new Map<string, string>();
   for (const { root } of own) {
     for (const board of (await boardsOf?.(root)) ?? []) {
@@ -218,10 +225,6 @@ async function registeredNames(
       registered.set(name, name);
       for (const other of further) if (!registered.has(other)) registered.set(other, name);
     }
-  }
-  for (const { names } of seen) {
-    const [name] = names.flatMap((one) => registered.get(one) ?? []);
-    for (const other of names) if (name !== undefined && !registered.has(other)) registered.set(other, name);
   }
   return registered;
 }

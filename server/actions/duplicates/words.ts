@@ -67,6 +67,16 @@ export const DUPLICATE_WORDS = {
     };
   },
 
+  attested: (lotId: bigint, names: readonly string[]): Text => ({
+    en: `Lot ${lotId} has valid evidence for ${shown(names)}. Nothing was attested. If these GPUs are not in lot ${lotId}, revoke its evidence first.`,
+    ja: `ロット${lotId}には${shown(names)}の有効な証明があります。証明は行われていません。これらのGPUがロット${lotId}にない場合は、先にその証明を取り消してください。`,
+  }),
+
+  financed: ({ lotId, root }: { readonly lotId: bigint; readonly root: string }, names: readonly string[]): Text => ({
+    en: `A facility has lent on ${shown(names)} in lot ${lotId}, and its lien still binds them. Nothing was attested. If that facility has no claim to these GPUs, ask the risk manager to run: rackbond govern propose registry.strikeRoot ${lotId} ${root}`,
+    ja: `ロット${lotId}の${shown(names)}は案件の担保であり、担保権が存続しています。証明は行われていません。その案件にこれらのGPUへの権利がない場合は、リスク管理者に次の実行を依頼してください: rackbond govern propose registry.strikeRoot ${lotId} ${root}`,
+  }),
+
   claimed: (lotId: bigint, names: readonly string[]): Text => ({
     en: `The list of lot ${lotId}, which no auditor has attested, names ${shown(names)} too. Anyone can prove this against lot ${lotId} with rackbond prove once this lot is attested.`,
     ja: `未証明のロット${lotId}の一覧にも${shown(names)}があります。このロットの証明後は、誰でも rackbond prove でロット${lotId}の二重登録を証明できます。`,

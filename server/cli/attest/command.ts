@@ -35,6 +35,8 @@ const HOUR_MS = 3_600_000;
 const DAY_SEC = 86_400n;
 const ROOM_UNKNOWN =
   "It is unknown whether the hourly reports have room for this lot. Before you send its first attestation, repeat this command with --deployment and --rpc-url.";
+const UNSEEN =
+  "With --with-inventory you also vouch that you saw these GPUs under the listed names. The vendor's evidence shows neither a serial nor a UUID, so under false names the same GPUs could get level 1 in another lot. If you have not seen them, leave the flag out and use rackbond auditor inventory.";
 const REGISTRATION_UNKNOWN =
   "Nothing that the operator registered was checked: neither the lot's list and number of GPUs, nor its model, cost, age or site. Before you send this attestation, repeat this command with --deployment and --rpc-url.";
 
@@ -95,7 +97,8 @@ async function attest(command: Command, chain: LotChain | undefined, rootFingerp
   const { out, withInventory, tokens } = options;
   const lotId = lotIdOf(options);
   if (withInventory)
-    for (const warning of (await chain?.demandRoom()) ?? [ROOM_UNKNOWN]) process.stderr.write(`Warning: ${warning}\n`);
+    for (const warning of [UNSEEN, ...((await chain?.demandRoom()) ?? [ROOM_UNKNOWN])])
+      process.stderr.write(`Warning: ${warning}\n`);
   const boards = await readBoards(options.identities);
   let nowAt = BigInt(Math.floor(Date.now() / 1000));
   let gathered: Gathered;

@@ -75,7 +75,11 @@ export function attestOptions(): Command {
     )
     .option("--chip <name>", "first word of the chip's hwmodel, for a GPU model that this program does not know")
     .option("--out <folder>", "folder for the evidence; its hash is the file's name", "evidence")
-    .option("--with-inventory", "also attest level 1, with the same evidence", false)
+    .option(
+      "--with-inventory",
+      "also attest level 1, with the same evidence; only if you have seen the listed GPUs",
+      false,
+    )
     .option(
       "--in-order",
       "GPUs whose attestation id (ueid) is not known take those of the tokens, in the order of the files and GPUs",

@@ -2,6 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 
 import { compareLot } from "../../actions/duplicates/check.ts";
+import { findFinanced } from "../../actions/duplicates/taken.ts";
 import { requireModel, type AttestedDevice } from "../../audit/attestation.ts";
 import type { Seen } from "../../audit/inventory.ts";
 import { isHolding, isInUse } from "../../audit/listings.ts";
@@ -80,13 +81,14 @@ async function requireAlone(
   const { warnings, others, unknown, hadEvidence } = await compareLot(chain, check).catch(throwInWords);
 
   // Only the evidence shows a board that another lot registered under an unrelated name. A swap does not free
-  // the boards of a pledged lot, so the evidence for its former lists counts too.
+  // the boards of a facility, so the evidence for its former lists counts too.
   const own = new Map(devices.flatMap((device, index) => namesOf(device).map((name) => [name, index] as const)));
-  for (const listing of others.filter((one) => isHolding(one) && one.wasAttested)) {
+  const financed = await findFinanced(chain, lotId, others);
+  for (const listing of new Set([...others.filter((one) => isInUse(one) && one.wasAttested), ...financed])) {
     const { lotId: other, vendorHash = ZERO_BYTES32 } = listing;
-    const evidenceHash = isInUse(listing)
-      ? (await registry.attestations(other, VENDOR_LEVEL)).evidenceHash
-      : vendorHash;
+    const evidenceHash = financed.includes(listing)
+      ? vendorHash
+      : (await registry.attestations(other, VENDOR_LEVEL)).evidenceHash;
     const { boards, keys } = await earlierEvidence(out, evidenceHash as Hex);
     const [isUnrelated, otherKeys] = [boards.map(({ name }) => !own.has(name)), new Set<string>()];
     requireOthers(

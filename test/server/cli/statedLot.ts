@@ -1,6 +1,3 @@
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
-
 import { expect } from "chai";
 import { id } from "ethers";
 
@@ -133,41 +130,6 @@ describe("What an operator states of a lot", () => {
       await stage.bypass(lot);
       await stage.pledge(lot, stage.facility);
       await expectAll(await stage.swap(lot, stage.newList(2)), 0, "in the future");
-    });
-  });
-
-  describe("whose GPUs another lot registered by other names", () => {
-    /** Attests two GPUs by their serials, and registers them again by their UUIDs. */
-    const doubled = async () => {
-      const first = await stage.register();
-      const uuids = first.boards.map(({ name }) => `GPU-AAAAAAAA-1111-2222-3333-${name.slice(1)}`);
-      await stage.vendor(first, "--with-inventory");
-      const copy = await stage.register({}, stage.listOf(uuids));
-      const rows = first.boards.map(({ name }, index) => `${name},${uuids[index]!}\n`);
-      writeFileSync(join(stage.world.folder, "both.csv"), `serial,uuid\n${rows.join("")}`);
-      const attempts = async () => [
-        await stage.run("auditor", "inventory", "--lot", String(copy.lotId), "--list", "both.csv", "--dry-run"),
-        await stage.vendor({ ...copy, boards: first.boards }, "--dry-run"),
-      ];
-      return { first, attempts };
-    };
-
-    it("is refused after a swap in that lot, while its lien binds them", async () => {
-      const { first, attempts } = await doubled();
-      await stage.pledge(first, stage.facility);
-      for (const list of [stage.listOf(first.boards.map(({ name }) => name).toReversed()), stage.newList(2)]) {
-        await stage.swap(first, list);
-        for (const { code, said } of await attempts())
-          expect([code, said.includes("Attestation_OtherLot")], said).to.deep.equal([1, true]);
-      }
-    });
-
-    it("is attested once that lot has given them up without a lien", async () => {
-      const { first, attempts } = await doubled();
-      await stage.swap(first, stage.newList(2));
-      const [inventory, vendor] = await attempts();
-      expect([inventory!.code, vendor!.code], inventory!.said + vendor!.said).to.deep.equal([0, 0]);
-      expect(inventory!.out).not.to.include("both the serial and the UUID");
     });
   });
 

@@ -1,0 +1,46 @@
+import { INVENTORY_LEVEL } from "../../audit/inventory.ts";
+import { isInUse, isUnderLien, type Listing } from "../../audit/listings.ts";
+import { Refusal } from "../../protocol/refusal.ts";
+import type { ListedChain } from "./lists.ts";
+import { DUPLICATE_WORDS } from "./words.ts";
+
+// No GPU is attested while another lot has valid evidence for it, or a facility has lent on it. The history of the lot
+// that is to be attested plays no part in this rule, because its operator can arrange that history as it likes.
+
+/**
+ * Whether a lot is in a facility, and still has the list that was attested. Renewing that evidence borrows nothing, and
+ * without it the investors would lose the lot's value. A swap voids level 1, so a new list is never such a renewal.
+ */
+export async function isFacilityRenewal(chain: Pick<ListedChain, "contracts">, lotId: bigint): Promise<boolean> {
+  const { expiresAt } = await chain.contracts.registry.attestations(lotId, INVENTORY_LEVEL);
+  return expiresAt !== 0n && (await isInFacility(chain, lotId));
+}
+
+/** Any other lien proves nothing, because the operator itself can hold it. */
+export async function isInFacility({ contracts }: Pick<ListedChain, "contracts">, lotId: bigint): Promise<boolean> {
+  return await contracts.facilities.isFacility(await contracts.registry.lienHolder(lotId));
+}
+
+/** The listings of other lots on which a facility has lent. They do not count against a facility's renewal. */
+export async function findFinanced(chain: ListedChain, lotId: bigint, others: readonly Listing[]): Promise<Listing[]> {
+  const bound = others.filter(isUnderLien);
+  if (bound.length === 0 || (await isFacilityRenewal(chain, lotId))) return [];
+  const areFinanced = await Promise.all(bound.map((listing) => isInFacility(chain, listing.lotId)));
+  return bound.filter((_, place) => areFinanced[place]);
+}
+
+/** Refuses an attestation by that rule. `sharing` has the listings of other lots with the names that they share. */
+export async function demandNotTaken(
+  chain: ListedChain,
+  lotId: bigint,
+  sharing: ReadonlyMap<Listing, readonly string[]>,
+): Promise<void> {
+  const financed = await findFinanced(chain, lotId, [...sharing.keys()]);
+  for (const [listing, names] of sharing) {
+    const isFinanced = financed.includes(listing);
+    if (!isFinanced && !(isInUse(listing) && (await chain.contracts.registry.evidenceClass(listing.lotId)) > 0n))
+      continue;
+    const text = isFinanced ? DUPLICATE_WORDS.financed(listing, names) : DUPLICATE_WORDS.attested(listing.lotId, names);
+    throw new Refusal("Attestation_OtherLot", { ...text, name: names[0]!, lotId: listing.lotId });
+  }
+}
