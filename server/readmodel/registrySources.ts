@@ -15,7 +15,7 @@ import { openNameIndex } from "./registry/nameIndex.ts";
 import { accessNow, kindsOf, operationsBefore, rolesNow, type AccessFilter } from "./access/access.ts";
 import { openDeployedCode } from "./access/deployedCode.ts";
 import { alertsReader, type AlertFilter } from "./registry/alerts.ts";
-import { bondPage, disputesBefore, type BondFilter, type DisputeFilter } from "./registry/bonds.ts";
+import { bondReader, disputesBefore, type BondFilter, type DisputeFilter } from "./registry/bonds.ts";
 import {
   checkedDraft,
   draftOf,
@@ -51,6 +51,7 @@ export function factSources(options: FactsOptions) {
   const newest = sharedHead(store.db);
   const recent = openRecent(newest);
   const alertsNow = alertsReader();
+  const bondsNow = bondReader();
   const presenceNow = options.isSeparate === true ? presenceReader(view, options.files) : undefined;
   const names = openNameIndex(options.files);
   const codeOf = openDeployedCode(provider, deployment.addresses);
@@ -88,7 +89,7 @@ export function factSources(options: FactsOptions) {
         const found = await findBoards({ index, names }, await view(rootsOf), anchor);
         return await view((now) => searchOf(now, anchor, found));
       }),
-    bonds: (page: PageAfter<Hex>, filter: BondFilter) => view((now) => bondPage(now, page, filter)),
+    bonds: (page: PageAfter<Hex>, filter: BondFilter) => view((now) => bondsNow(now, page, filter)),
     disputes: (page: PageBefore<bigint>, filter: DisputeFilter) => view((now) => disputesBefore(now, page, filter)),
     alerts: (filter: AlertFilter) =>
       recent.of(keyOf("alerts", filter), async () => {

@@ -22,7 +22,8 @@ describe("The portal beside a stranger's lots", function () {
   const leadOf = async ({ page, wallet }: Visitor) => {
     await page.goto("/operator");
     // Until its wallet is connected again, the operator sees the lots of all, whose totals have no planned GPUs.
-    return await page.getByText(wallet ? /GPUs: .* are planned/ : /GPUs: .* are running/).innerText();
+    const lead = await page.getByText(wallet ? /GPUs: .* are planned/ : /GPUs: .* are running/).innerText();
+    return lead.replace(/^.*? (has|have) /, ""); // the operator's name arrives later
   };
   const expectSound = async ({ page, complaints }: Visitor, paths: readonly string[]) => {
     for (const path of paths) {

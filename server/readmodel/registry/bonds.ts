@@ -126,7 +126,7 @@ interface LotOwner {
 /**
  * The bonds of lots, then those of oracles. A lot in service is listed even without a bond. Operators that sold a lot
  * are listed if they posted a bond for it. With a facility: only the present bond of each lot that it lists or holds.
- * With `lotIds`, the bonds of other lots are not read.
+ * Without a facility, `lotIds` can name the only lots whose bonds are read.
  */
 export async function bondsOf(view: View, facility?: string, lotIds?: readonly string[]): Promise<Bond[]> {
   const { db, head } = view;
@@ -250,14 +250,27 @@ export interface BondFilter {
   readonly isCounted?: boolean | undefined;
 }
 
+/** Returns the query of a page of bonds. The whole list has a bond for every lot, so it is read once for each block. */
+export function bondReader(): (view: View, page: PageAfter<Hex>, filter: BondFilter) => Promise<Bond[]> {
+  let kept: { hash: string; bonds: Bond[] } | undefined;
+  return async (view, page, filter) => {
+    const { facility, lotId } = filter;
+    if (facility !== undefined || lotId !== undefined)
+      return await bondPage(view, await bondsOf(view, facility, [String(lotId)]), page, filter);
+    const { hash } = view.head;
+    if (kept?.hash !== hash) kept = { hash, bonds: await bondsOf(view) };
+    return await bondPage(view, kept.bonds, page, filter);
+  };
+}
+
 /** A page of bonds, by id. */
-export async function bondPage(view: View, { limit, after }: PageAfter<Hex>, filter: BondFilter): Promise<Bond[]> {
-  const { operator, lotId, kind, isMet, facility, isCounted } = filter;
-  const bonds = await bondsOf(
-    view,
-    facility,
-    kind === "oracle" ? [] : lotId === undefined ? undefined : [String(lotId)],
-  );
+async function bondPage(
+  view: View,
+  bonds: readonly Bond[],
+  { limit, after }: PageAfter<Hex>,
+  filter: BondFilter,
+): Promise<Bond[]> {
+  const { operator, lotId, kind, isMet, isCounted } = filter;
   const uncounted = isCounted === true ? await listLots(view, { operator, isCounted: false }) : [];
   const uncountedIds = new Set<string | null>(uncounted.map((lot) => lot.lotId));
   return bonds

@@ -27,12 +27,12 @@ import type { ToldArgs } from "./told.ts";
 const word = (n: number): Hex => `0x${n.toString(16).padStart(64, "0")}`;
 const account = (n: number) => getAddress(`0x${n.toString(16).padStart(40, "0")}`);
 const [asset, honest, stranger, lessee] = [1, 2, 3, 4].map(account) as [string, string, string, string];
-const STRANGE_COUNT = 1_000;
+const STRANGE_COUNT = 4_000;
 const NOW_AT = 1_000 * 86_400;
 const FAR_AT = String(2n ** 64n - 1n);
 const MODEL_ID = word(8);
 /** The honest operator's site and lots, and the stranger's attested lot, which no oracle can read. */
-const [SITE, ATTESTED, WAITING, PLANNED, BOUGHT, TOO_LARGE] = ["2000", "2001", "2002", "2003", "2004", "2005"] as const;
+const [SITE, ATTESTED, WAITING, PLANNED, BOUGHT, TOO_LARGE] = ["9000", "9001", "9002", "9003", "9004", "9005"] as const;
 const PAGE = { limit: 12 };
 
 function events(): EventRow[] {
@@ -149,7 +149,7 @@ describe("read model beside a stranger's lots", () => {
       expect((await model.summary()).gpuCount).to.equal("9");
       expect((await model.models(PAGE))[0]).to.include({ lotCount: 2, gpuCount: "9" });
       const { total, lotCount, pageCount, lots } = await model.lastHour({}, 0);
-      expect([total.gpuCount, lotCount, pageCount, lots.length]).to.deep.equal([9, 2, 42, 24]);
+      expect([total.gpuCount, lotCount, pageCount, lots.length]).to.deep.equal([9, 2, 167, 24]);
       expect(idsOf(lots).slice(0, 3)).to.deep.equal([ATTESTED, BOUGHT, "1"]);
       expect((await model.lastHour({}, 1)).lots[0]).to.include({ lotId: "23", doubt: "Unattested" });
     });
