@@ -171,6 +171,13 @@ describe("findings: directory and judging", () => {
     }
   });
 
+  it("a reading of a lot that waits for a place is refused with that reason", async () => {
+    await publish(ours);
+    const { registry } = registryOf([site(1, US), node(1n, 1), node(2n, 1), lot(1, 1, ours), attested(1)]);
+    const full = { ...(await registry.at(END)), isCrowded: true, maxLotCount: 0 };
+    expect(refusalOf(full, registry, signed(1n, 1n, [0, "1"]))).to.equal("Reading_LotWaits");
+  });
+
   it("boards that nobody attested, frozen lots and retired ones earn nothing, and stay in the report", async () => {
     const swapped = [board("3", 1n), board("4", 2n)];
     await publish(ours);

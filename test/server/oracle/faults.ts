@@ -57,7 +57,7 @@ describe("Findings: oracles", function () {
     const end = (E + 1n) * 3600n;
     let nowAt = end + 60n;
     let folderCount = 0;
-    const open = async (given: typeof identities, isRetired = false) => {
+    const open = async (given: typeof identities, isRetired = false, isFull = false) => {
       const files = await openFiles(join(stage.folder, `intake-${++folderCount}`));
       const registry = openRegistry({
         db: stage.store.db,
@@ -71,8 +71,9 @@ describe("Findings: oracles", function () {
         const directory = await registry.at(at);
         return { ...directory, lots: new Map([...directory.lots].map(([id, lot]) => [id, { ...lot, isRetired }])) };
       };
+      const fullAt = async (at: bigint) => ({ ...(await registry.at(at)), isCrowded: true, maxLotCount: 0 });
       return openIntake({
-        registry: isRetired ? { ...registry, at: retiredAt } : registry,
+        registry: isRetired || isFull ? { ...registry, at: isFull ? fullAt : retiredAt } : registry,
         store: stage.store,
         oracleIds: [0],
         domain: stage.domain,
@@ -91,12 +92,15 @@ describe("Findings: oracles", function () {
       return taken?.outcome === "refused" ? [taken.refusal.code, refusalStatus(taken.refusal)] : [taken?.outcome];
     };
     const [whole, lacking, retired] = [await open(identities), await open([]), await open([], true)];
+    const full = await open(identities.slice(0, 1), false, true);
     try {
       await stage.head();
+      expect(await answers(full, 1n), "a place may be free by now").to.deep.equal(["Ingest_Behind", 503]);
       expect(await answers(whole, 99n), "while it is behind").to.deep.equal(["Ingest_Behind", 503]);
       await stage.advanceTo(end);
       await stage.head();
       expect(await answers(whole, 99n), "once it is not").to.deep.equal(["Reading_UnknownNode", 403]);
+      expect(await answers(full, 1n), "whatever other lots lack").to.deep.equal(["Reading_LotWaits", 422]);
       const taking = answers(whole, 1n);
       nowAt += 100n;
       expect(await taking).to.deep.equal(["inserted"]);
@@ -110,6 +114,7 @@ describe("Findings: oracles", function () {
       await whole.stop();
       await lacking.stop();
       await retired.stop();
+      await full.stop();
     }
   });
 

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect } from "chai";
-import { concat } from "ethers";
+import { SigningKey, concat } from "ethers";
 
 import type { Call } from "../../../server/actions/action.ts";
 import { post } from "../../../server/agent/delivery.ts";
@@ -80,7 +80,7 @@ async function build(site: Site): Promise<Deployment> {
   await advanceTo(site.provider, START_AT + 5400 - Number(RETIRED_SEC));
   await sendAll(site, admin, lotsOf(1, 3).map(retire));
   await site.provider.send("anvil_setBalance", [transmitter.address, `0x${"f".repeat(20)}`]);
-  const identities = [350, 351].map((lot) => ({
+  const identities = [351, 354].map((lot) => ({
     lotId: String(lot),
     devices: inventoryOf(lot).boards.map(({ name }) => ({ name, nodeId: "1" })),
   }));
@@ -162,7 +162,9 @@ describe("Oracles with more attested lots than a report has room for", function 
     const methodologyHash = keccakText(methodologyText({ factors: FACTORS, exceptions: new Map() }));
     const report = buildReport(own, (await telemetry.configDigest()) as Hex, ZERO_BYTES32, methodologyHash);
     const digest = reportDigestOf(REPORT_STRUCT, domainOf(await telemetry.eip712Domain()), report);
-    const signatures = inOrder(CAST.oracles).map(({ signingKey }) => signingKey.sign(digest).compactSerialized);
+    const signatures = inOrder(CAST.oracles).map(
+      ({ privateKey }) => new SigningKey(privateKey).sign(digest).compactSerialized,
+    );
     const files = await openFiles(join(site.folder, "program", "files"));
     await files.put("readings", own.dataHash, readingSetLines(E, own.state, []));
     const prior = { reportHash: ZERO_BYTES32, submittedAt: 0n, meterWords: [] };
@@ -172,6 +174,8 @@ describe("Oracles with more attested lots than a report has room for", function 
   it("report the first 350, say why the others are left out, and take the next one when a place is free", async () => {
     await start();
     expect(await deliver(351, E)).to.include({ kind: "rejected", code: "Reading_LotWaits" });
+    await reach(E + 1n); // with neither a new event nor a report
+    expect(await deliver(351, E + 1n)).to.deep.equal({ kind: "taken" });
     expect(lotsIn(await close(E))).to.deep.equal(lotsOf(1, 350));
 
     await program.follow();
@@ -191,10 +195,12 @@ describe("Oracles with more attested lots than a report has room for", function 
     const { gpuCounts, noRoomGpuCount } = await getJson<Fleet>(program, "/v1/fleet");
     expect(noRoomGpuCount).to.equal(gpuCounts.Starting).and.be.above(0);
     const { items } = await getJson<Page<FleetLot>>(program, "/v1/fleet/lots?limit=20&after=340");
-    expect(items.find(({ lotId }) => lotId === "351")).to.include({ lotId: "351", stage: "Starting", noRoom: "ReportsFull" });
+    expect(items.find(({ lotId }) => lotId === "351")).to.include({
+      lotId: "351",
+      stage: "Starting",
+      noRoom: "ReportsFull",
+    });
 
-    await reach(E + 1n);
-    expect(await deliver(351, E + 1n)).to.deep.equal({ kind: "taken" });
     const second = await close(E + 1n);
     expect([lotsIn(second), second.devicesReportingCount]).to.deep.equal([lotsOf(4, 351), 1n]);
     await expectAudited(2);
@@ -205,7 +211,7 @@ describe("Oracles with more attested lots than a report has room for", function 
     await sendAll(site, auditor, lotsOf(352, 354).map(registryCalls(site.facts).attest));
     await start();
     await reach(E + 1n);
-    expect(await deliver(351, E + 1n)).to.deep.equal({ kind: "taken" });
+    expect(await deliver(354, E + 1n)).to.deep.equal({ kind: "taken" });
     const report = await close(E + 1n);
     expect([lotsIn(report), report.devicesReportingCount]).to.deep.equal([lotsOf(4, LARGE_LOT), 1n]);
     await expectAudited(2);
