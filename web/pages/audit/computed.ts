@@ -32,6 +32,8 @@ function answerOf<T>(query: UseQueryResult<T>): Answer<T> {
   };
 }
 
+export const MAX_UNATTESTED_COUNT = 200;
+
 /**
  * The lots that are not retired, by id. Anyone can register thousands, so of those that were never attested it has only
  * the first page, and the one that the page's address names as `lot`.
@@ -42,7 +44,7 @@ export function useLiveLots(): Answer<LotDetail[]> {
   return useComputed([API_KEY, "live lots", lotId], async () => {
     const [counted, waiting, asked] = await Promise.all([
       allItems<LotDetail>(readPath, "/v1/lots?isRetired=false&isCounted=true"),
-      ask("/v1/lots", { query: { isRetired: "false", isCounted: "false", limit: 200 } }),
+      ask("/v1/lots", { query: { isRetired: "false", isCounted: "false", limit: MAX_UNATTESTED_COUNT } }),
       lotId === undefined ? undefined : found(ask("/v1/lots/:lotId", { params: { lotId } })),
     ]);
     const lots = [...counted, ...waiting.items, ...(asked?.isRetired === false ? [asked] : [])];

@@ -18,7 +18,7 @@ import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { saveFile } from "../../../save.ts";
 import { SealedNote } from "../../../sealed/SealedNote.tsx";
-import { useComputed, useLiveLots } from "../computed.ts";
+import { MAX_UNATTESTED_COUNT, useComputed, useLiveLots } from "../computed.ts";
 import { Notice } from "../Notice.tsx";
 import { attestWords } from "./attestWords.ts";
 import { Compared } from "./Compared.tsx";
@@ -68,6 +68,9 @@ function Inventory({ lots }: { lots: readonly LotDetail[] }) {
       <Stack className="card" mb={24}>
         <Select
           label={words.lot}
+          description={
+            lots.filter(({ evidenceClass }) => evidenceClass === 0).length >= MAX_UNATTESTED_COUNT && words.moreLots
+          }
           w={{ base: "100%", sm: 480 }}
           data={lots.map((one) => ({ value: one.lotId, label: labelOf(one) }))}
           value={lot.lotId}

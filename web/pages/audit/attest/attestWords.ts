@@ -10,6 +10,7 @@ export const attestWords = withLabels({
     noLotsHint: "A lot appears here when its operator registers it.",
     lotOf: (id: string, count: string, model: string) => `Lot ${id} · ${count} × ${model}`,
     waits: "not attested",
+    moreLots: "Not all unattested lots are listed. For another one, add ?lot= and its id to this page's address.",
     list: "Your list",
     listLead:
       "A CSV file as your spreadsheet saves it, with the column uuid or serial, or both. A column model or name is checked against the lot's model. The order of the rows does not matter. The file stays in your browser.",
@@ -64,6 +65,8 @@ export const attestWords = withLabels({
     noLotsHint: "GPU事業者がロットを登録すると、ここに表示されます。",
     lotOf: (id: string, count: string, model: string) => `ロット${id} · ${count} × ${model}`,
     waits: "未証明",
+    moreLots:
+      "未証明のロットは一部のみ表示しています。ほかのロットは、このページのアドレスに ?lot= とIDを付けて開いてください。",
     list: "お手元の棚卸表",
     listLead:
       "表計算ソフトで保存したCSVファイルです。uuid列かserial列、またはその両方が必要です。model列またはname列は、ロットのモデルと照合します。行の順序は問いません。ファイルはブラウザの外に送信されません。",
