@@ -3,12 +3,13 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { JsonRpcProvider, Wallet, id, toQuantity } from "ethers";
+import { Wallet, id, toQuantity } from "ethers";
 
 import { openClosing, type Closing } from "../../server/base/closing.ts";
 import { startProgram, type Program } from "../../server/local.ts";
 import { INTERFACES } from "../../server/protocol/contracts.ts";
 import { readingDomain } from "../../server/protocol/telemetry/reading.ts";
+import { timedFetch } from "../../server/protocol/timedFetch.ts";
 import { epochEndAt } from "../../server/protocol/units.ts";
 import { diceOf } from "../chaos/dice.ts";
 import { readingOf, remember, signed, simulateFleet } from "../chaos/fleet.ts";
@@ -131,7 +132,7 @@ async function measure(closing: Closing, log: Log): Promise<Row[]> {
 
 async function postReading({ apiUrl }: Program, json: object): Promise<void> {
   const request = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(json) };
-  const answer = await fetch(`${apiUrl}/v1/readings`, request);
+  const answer = await timedFetch(`${apiUrl}/v1/readings`, request);
   const text = await answer.text();
   if (!answer.ok) throw new Error(`a reading was refused: ${text}`);
 }
@@ -153,7 +154,6 @@ async function openStranger({ chain, deployment }: Ground, { contracts }: Progra
   return {
     addSite: () => askChain(chain.url, "eth_sendTransactionSync", [transactionOf(site)]),
     async registerAll() {
-      const provider = new JsonRpcProvider(chain.url, chain.chainId, { staticNetwork: true }); // sends batches
       await askChain(chain.url, "evm_setAutomine", [false]);
       for (let first = 0; first < STRANGER_COUNT; first += PER_BLOCK_COUNT) {
         const places = Array.from({ length: PER_BLOCK_COUNT }, (_, index) => first + index);
@@ -161,10 +161,9 @@ async function openStranger({ chain, deployment }: Ground, { contracts }: Progra
           ...places.flatMap((place) => [transactionOf(site), transactionOf(lot(place))]),
           transactionOf(code.encodeFunctionData("registerNodes", [2, places.map(pointOf)]), 60_000 * PER_BLOCK_COUNT),
         ];
-        await Promise.all(transactions.map((one) => provider.send("eth_sendTransaction", [one])));
+        await Promise.all(transactions.map((one) => askChain(chain.url, "eth_sendTransaction", [one])));
         await askChain(chain.url, "evm_mine", []);
       }
-      provider.destroy();
       await askChain(chain.url, "evm_setAutomine", [true]);
       const { registry } = contracts;
       const counts = await Promise.all([registry.lotCount(), registry.siteCount(), registry.nodeCount()]);

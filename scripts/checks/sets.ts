@@ -74,7 +74,6 @@ export const RELEASE_PATHS = {
   slither: ["test/slither"],
   tools: ["test/scripts/mutate.ts", "test/server/cli/measure.ts"],
   simulations: [
-    "test/findings/telemetry/waiting-lot-loses-its-value.ts",
     "test/job/creditWorkbook.ts",
     "test/job/deals/yen.ts",
     "test/job/simulate.ts",

@@ -116,7 +116,7 @@ describe("npm run bench", () => {
   for (const [args, said] of [
     [
       ["--only", "gas", "speed", "--json"],
-      "'speed' is invalid. Allowed choices are gas, ingest, epoch, api, history, tabs, scale.",
+      "'speed' is invalid. Allowed choices are gas, ingest, epoch, api, history, tabs, scale, strangers.",
     ],
     [["--only"], "argument missing"],
     [["--fast"], "unknown option '--fast'"],

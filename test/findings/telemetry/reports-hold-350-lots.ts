@@ -4,6 +4,7 @@ import { expect } from "chai";
 import { dataLength } from "ethers";
 import { network } from "hardhat";
 
+import { send } from "../../../server/protocol/contracts.ts";
 import { CALL_DATA_BYTES, TRANSACTION_GAS } from "../../../server/protocol/gasLimit.ts";
 import { MAX_REPORTED_LOTS } from "../../../server/protocol/telemetry/lotList.ts";
 import { filingCall, reportCall } from "../../../server/protocol/telemetry/report.ts";
@@ -40,7 +41,7 @@ describe("The lots of a report, of 600 that are registered", function () {
     await pen.reach();
     const args = [reportCall(report), filingCall(pen.prior), ...(await pen.sign(report))] as const;
     const sent = await w.telemetry.submit(...args, { gasLimit: 30_000_000 });
-    const cost = { bytes: dataLength(sent.data), gas: (await sent.wait())!.gasUsed };
+    const cost = { bytes: dataLength(sent.data), gas: (await send(Promise.resolve(sent))).gasUsed };
     await mark.restore();
     return cost;
   }
