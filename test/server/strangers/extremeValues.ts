@@ -144,7 +144,9 @@ describe(`a stranger's extreme values (seed ${SEED})`, function () {
     const accounts = [STRANGER.address, ACCOMPLICE.address];
     const invoices = await leases.queryFilter(leases.filters.Invoiced());
     const assigned = await compute!.queryFilter(compute!.filters.DevicesAssigned());
-    const used = assigned[0]!.args;
+    // One that was not stopped has a reported hour, and so a proof.
+    const stoppedIds = (await compute!.queryFilter(compute!.filters.Stopped())).map(({ args }) => args.allocationId);
+    const used = assigned.find(({ args }) => !stoppedIds.includes(args.allocationId))!.args;
     return {
       ...Object.fromEntries(["account", "operator", "payee", "lessee", "seller"].map((name) => [name, accounts])),
       lotId: some(idsUpTo(await registry.lotCount())),

@@ -76,7 +76,10 @@ export function leaseCases(own: Holdings): Case[] {
     },
     firstAccepted(own, "leases.endPurchase", "due", ofEach()),
     { name: "leases.assign", args: () => passed({ exit: { ...exit, minPeriodCount: MAX_U32, noticeSec: MAX_U32 } }) },
-    ...own.oddTokens.map((token): Case => ({ name: "leases.assign", args: () => passed({ asset: token }) })),
+    ...own.oddTokens.map((token): Case => ({
+      name: "leases.assign",
+      args: () => passed({ asset: token, periodCount: 240 }),
+    })),
     {
       name: "leases.takeRent",
       async args() {
