@@ -2,7 +2,7 @@ import type { Hex } from "../protocol/bytes.ts";
 import type { SystemContract } from "../protocol/systemContracts.ts";
 import { keptAfterSwap, type KeptRoot } from "../protocol/hardware/keptRoot.ts";
 import { nodeKeyHash } from "../protocol/telemetry/identity.ts";
-import { isTooLarge, lotList, MAX_LOT_COUNT, type Room } from "../protocol/telemetry/lotList.ts";
+import { lotList, MAX_LOT_COUNT, olderLotList, type Room } from "../protocol/telemetry/lotList.ts";
 import { EPOCH_SEC } from "../protocol/units.ts";
 
 // Rebuilds the registry from its events, as it was at a given time. The time can only move forward.
@@ -56,9 +56,8 @@ export interface RegistryClock {
   /** After a swap: the root that was attested last, while the boards that stayed still count. */
   keptRoot(lotId: bigint): Hex | undefined;
   /**
-   * The lots that the report of an epoch must name, by id. `namedIds` are those that it does name. A report may go on
-   * naming retired lots, which add nothing to it. It may also exceed the limits on the number and size of lots, which
-   * oracles up to 0.8.0 do not have.
+   * The lots that the report of an epoch must name, by id. `namedIds` are those that it does name. If it lets no lot
+   * wait, it may exceed the limits, which oracles up to 0.8.0 do not have, and go on naming retired lots.
    */
   reportedLots(namedIds?: ReadonlySet<bigint>, room?: Room): RegisteredLot[];
 }
@@ -164,12 +163,15 @@ export function registryClock(events: readonly ContractEvent[]): RegistryClock {
     reportedLots(namedIds = new Set(), { maxLotCount = MAX_LOT_COUNT, lastIds = new Set<bigint>() } = {}) {
       const candidates = [...attestations].map(([lotId, list]) => {
         const lot = lots.get(lotId)!;
-        const retiredAt = namedIds.has(lotId) ? undefined : lot.retiredAt;
-        return { lotId, gpuCount: lot.gpuCount, attestedAt: attestedAt(list), retiredAt, lot };
+        return { lotId, gpuCount: lot.gpuCount, attestedAt: attestedAt(list), retiredAt: lot.retiredAt, lot };
       });
-      const largeIds = [...namedIds].filter((lotId) => isTooLarge(lots.get(lotId)?.gpuCount ?? 0n));
-      const room = { maxLotCount: Math.max(maxLotCount, namedIds.size), lastIds: new Set([...lastIds, ...largeIds]) };
-      return lotList(candidates, nowAt, room).map(({ lot }) => lot);
+      const older = olderLotList(
+        candidates.map((one) => (namedIds.has(one.lotId) ? { ...one, retiredAt: undefined } : one)),
+        nowAt,
+      );
+      const isOlder = older.length === namedIds.size && older.every(({ lotId }) => namedIds.has(lotId));
+      const room = { maxLotCount: Math.max(maxLotCount, namedIds.size), lastIds };
+      return (isOlder ? older : lotList(candidates, nowAt, room)).map(({ lot }) => lot);
     },
   };
 }

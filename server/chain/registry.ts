@@ -1,7 +1,15 @@
 import type { Hex } from "../protocol/bytes.ts";
 import { isSameLeaf } from "../protocol/hardware/keptRoot.ts";
 import type { Lot } from "../protocol/telemetry/lot.ts";
-import { isDue, isTooLarge, lotList, maxLotCountOn, type Room } from "../protocol/telemetry/lotList.ts";
+import {
+  countCarried,
+  isDue,
+  isTooLarge,
+  lotList,
+  MAX_CARRIED_GPUS,
+  maxLotCountOn,
+  type Room,
+} from "../protocol/telemetry/lotList.ts";
 import { factorsOf, type Methodology } from "../protocol/telemetry/methodology.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { openQueue } from "../base/queue.ts";
@@ -80,6 +88,8 @@ interface Built {
   readonly wanted: readonly Wanted[];
   /** The roots whose identities were not found, each with the stamp that its file had before the search. */
   readonly missing: readonly (Wanted & { readonly stamp: string | undefined })[];
+  /** The lots of the newest report, if only their identities were read. */
+  readonly lastList: string | undefined;
   readonly builtMs: number;
   readonly tookMs: number;
 }
@@ -102,12 +112,30 @@ export function openRegistry(options: DirectoryOptions): Registry {
   const isMissing = (one: Wanted) => identities.boardsOf(one) === undefined;
   const stampOf = ({ root }: Wanted) => options.files.stampOf("identities", root);
 
+  let newest = { version: -1, list: "", meters: [] as readonly Named[], after: new WeakMap<Directory, Directory>() };
+
+  /** The lots of the newest stored report. */
+  const readNewest = async () => {
+    const version = options.version();
+    if (newest.version !== version) {
+      const { meters } = (await telemetryHead(db)).prior;
+      const list = meters.map(({ lotId }) => lotId).join();
+      newest = { version, list, meters, after: list === newest.list ? newest.after : new WeakMap() };
+    }
+    return newest;
+  };
+
   const build = async (events: readonly RegistryEvent[]): Promise<Built> => {
     const builtMs = performance.now();
     const facts = factsOf(events);
     const newestAt = events.at(-1)?.time ?? 0n;
-    const wanted = [...facts.lots].flatMap(([lotId, lot]) => [
-      ...(isWanted(lot, newestAt) ? [{ lotId, root: lot.identityRoot, gpuCount: lot.gpuCount }] : []),
+    const inForce = [...facts.lots].filter(([, lot]) => isWanted(lot, newestAt));
+    // If the identities of all these lots would not fit into memory, only those of the newest report's lots are read.
+    const last = exceedsMemory(inForce.map(([, lot]) => lot)) ? await readNewest() : undefined;
+    const lastIds = last && new Set(last.meters.map(({ lotId }) => lotId));
+    const carried = new Map(inForce.filter(([lotId]) => lastIds?.has(lotId) ?? true));
+    const wanted = [...carried].flatMap(([lotId, lot]) => [
+      { lotId, root: lot.identityRoot, gpuCount: lot.gpuCount },
       ...(isKept(lot, newestAt) ? [{ lotId, root: lot.kept!.identityRoot, gpuCount: lot.gpuCount }] : []),
     ]);
     const sought = await Promise.all(
@@ -120,7 +148,7 @@ export function openRegistry(options: DirectoryOptions): Registry {
       const boardsOf = (root: Hex) => identities.boardsOf({ root, gpuCount });
       const former = lot.kept && boardsOf(lot.kept.identityRoot);
       // Without all its identities a lot has no devices. So no reading is stored that a later file would make valid.
-      const isCheckable = isKept(lot, newestAt) ? former !== undefined : isWanted(lot, newestAt);
+      const isCheckable = carried.has(lotId) && (former !== undefined || !isKept(lot, newestAt));
       const boards = isCheckable ? (boardsOf(lot.identityRoot) ?? []) : [];
       lots.set(lotId, {
         lot: { lotId, gpuCount, tdpW, site: factorsOf(methodology, lot.siteId) },
@@ -141,9 +169,11 @@ export function openRegistry(options: DirectoryOptions): Registry {
     }
     const missing = sought.filter(isMissing);
     const attested = [...lots.values()].filter((one) => one.attestedAt !== undefined);
-    const isCrowded = attested.length > maxLotCount || attested.some(({ lot }) => isTooLarge(lot.gpuCount));
+    const sizes = attested.map(({ lot }) => lot);
+    const isCrowded =
+      sizes.length > maxLotCount || sizes.some(({ gpuCount }) => isTooLarge(gpuCount)) || exceedsMemory(sizes);
     const directory = { lots, nodes, maxLotCount, isCrowded };
-    return { directory, wanted, missing, builtMs, tookMs: performance.now() - builtMs };
+    return { directory, wanted, missing, lastList: last?.list, builtMs, tookMs: performance.now() - builtMs };
   };
 
   const read = async (timeAt: bigint): Promise<Directory> => {
@@ -152,7 +182,9 @@ export function openRegistry(options: DirectoryOptions): Registry {
     const mark = answers.marks.get(timeAt) ?? (await stored.markAt(timeAt));
     if (options.version() === version && answers.marks.size < 1000) answers.marks.set(timeAt, mark);
     const kept = directories.get(mark);
-    const built = kept !== undefined && isFresh(kept) ? kept : await build(await stored.until(timeAt, mark));
+    const hasOtherLots = kept?.lastList !== undefined && kept.lastList !== (await readNewest()).list;
+    const built =
+      kept !== undefined && isFresh(kept) && !hasOtherLots ? kept : await build(await stored.until(timeAt, mark));
     // The one that was asked for last is kept longest, so that newer states do not push out that of the intake.
     directories.delete(mark);
     directories.set(mark, built);
@@ -176,19 +208,12 @@ export function openRegistry(options: DirectoryOptions): Registry {
     }
   };
 
-  let newest = { version: -1, list: "", meters: [] as readonly Named[], after: new WeakMap<Directory, Directory>() };
-
   /** Adds the lots of the newest stored report. The result is the same object for as long as they are the same. */
   const afterNewest = async (directory: Directory): Promise<Directory> => {
     if (directory.isCrowded !== true) return directory;
-    const version = options.version();
-    if (newest.version !== version) {
-      const { meters } = (await telemetryHead(db)).prior;
-      const list = meters.map(({ lotId }) => lotId).join();
-      newest = { version, list, meters, after: list === newest.list ? newest.after : new WeakMap() };
-    }
-    if (!newest.after.has(directory)) newest.after.set(directory, afterReport(directory, newest.meters));
-    return newest.after.get(directory)!;
+    const { meters, after } = await readNewest();
+    if (!after.has(directory)) after.set(directory, afterReport(directory, meters));
+    return after.get(directory)!;
   };
 
   const queue = openQueue();
@@ -204,6 +229,10 @@ export function openRegistry(options: DirectoryOptions): Registry {
       );
     },
   };
+}
+
+function exceedsMemory(lots: readonly { readonly gpuCount: bigint }[]): boolean {
+  return lots.reduce((sum, { gpuCount }) => sum + countCarried(gpuCount), 0n) > MAX_CARRIED_GPUS;
 }
 
 function factsOf(events: readonly RegistryEvent[]): Facts {

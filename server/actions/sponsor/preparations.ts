@@ -1,4 +1,4 @@
-import { newestMeterOf } from "../../model/financing/covenants.ts";
+import { findNoRoom, newestMeterOf } from "../../model/financing/covenants.ts";
 import { lacksWorkout } from "../../older/marks.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import { ADMIN_ROLE_ID } from "../../protocol/restricted.ts";
@@ -86,7 +86,18 @@ async function lotSteps(
       ...(level > 2 && { hint: SEEN_HINT }),
       page: "/audit/attest",
     });
-  if (meter === null || meter.reportingCount * BPS < meter.gpuCount * BigInt(deal.covenants.minCoverageBps))
+  const noRoom = meter === null ? await findNoRoom(contracts, lotId) : undefined;
+  if (noRoom !== undefined)
+    steps.push({
+      by: "operator",
+      text: {
+        en: `The hourly reports have no room for lot ${lotId}, so it is not metered. Do not draw on it before a report has named it.`,
+        ja: `毎時のレポートにロット${lotId}の空きがないため、計測されません。レポートに含まれるまで引き出さないでください。`,
+      },
+      commands: ["operator status --api $API"],
+      page: "/operator",
+    });
+  else if (meter === null || meter.reportingCount * BPS < meter.gpuCount * BigInt(deal.covenants.minCoverageBps))
     steps.push({
       by: "operator",
       text: {

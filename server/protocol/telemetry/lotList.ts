@@ -10,6 +10,10 @@ export const MAX_LOT_COUNT = 2000;
  * gas to name them all for the first time.
  */
 export const MAX_REPORTED_LOTS = 350;
+/** The most places that change hands in one hour. A report lacks the gas to drop all its lots and name as many new ones. */
+export const MAX_REPLACED_LOTS = 100;
+/** The most GPUs that oracles let into the reports, because each keeps all their identities in memory. */
+export const MAX_CARRIED_GPUS = 5_000_000n;
 /** A report counts the GPUs of all its lots in 32 bits. */
 const MAX_REPORTED_GPUS = (1n << 32n) - 1n;
 /** How long reports still name a retired lot: 32 days, so that they cover the end of its last month. */
@@ -45,19 +49,40 @@ export function isTooLarge(gpuCount: bigint): boolean {
   return gpuCount > MAX_LOT_DEVICES;
 }
 
+/** How many identities an oracle reads for a lot, at most. */
+export function countCarried(gpuCount: bigint): bigint {
+  return isTooLarge(gpuCount) ? BigInt(MAX_LOT_DEVICES) : gpuCount;
+}
+
+/** What the lots of a report take of its room. */
+interface Taken {
+  readonly lotCount: number;
+  readonly gpuCount: bigint;
+  readonly carriedCount: bigint;
+}
+
+const NOTHING_TAKEN: Taken = { lotCount: 0, gpuCount: 0n, carriedCount: 0n };
+
+function addLot(taken: Taken, { gpuCount = 0n }: Pick<Candidate, "gpuCount">): Taken {
+  return {
+    lotCount: taken.lotCount + 1,
+    gpuCount: taken.gpuCount + gpuCount,
+    carriedCount: taken.carriedCount + countCarried(gpuCount),
+  };
+}
+
 /** Why a lot of so many GPUs cannot join the lots that a report has; undefined if it can. */
-function whyNoRoom(
-  gpuCount: bigint,
-  taken: { readonly lotCount: number; readonly gpuCount: bigint },
-  maxLotCount: number,
-): NoRoom | undefined {
+function whyNoRoom(gpuCount: bigint, taken: Taken, maxLotCount: number): NoRoom | undefined {
   if (isTooLarge(gpuCount)) return "TooManyGpus";
-  return taken.lotCount >= maxLotCount || taken.gpuCount + gpuCount > MAX_REPORTED_GPUS ? "ReportsFull" : undefined;
+  const after = addLot(taken, { gpuCount });
+  const fits =
+    after.lotCount <= maxLotCount && after.carriedCount <= MAX_CARRIED_GPUS && after.gpuCount <= MAX_REPORTED_GPUS;
+  return fits ? undefined : "ReportsFull";
 }
 
 /** Returns the function that says why a lot of so many GPUs cannot join a report with these meters. */
 export function roomBeside(meters: readonly { readonly gpuCount: bigint }[], chainId?: number) {
-  const taken = { lotCount: meters.length, gpuCount: meters.reduce((sum, { gpuCount }) => sum + gpuCount, 0n) };
+  const taken = meters.reduce(addLot, NOTHING_TAKEN);
   return (gpuCount: bigint) => whyNoRoom(gpuCount, taken, maxLotCountOn(chainId));
 }
 
@@ -65,6 +90,12 @@ export function roomBeside(meters: readonly { readonly gpuCount: bigint }[], cha
 export function isDue({ attestedAt, retiredAt }: Candidate, periodEndAt: bigint): boolean {
   const isGone = retiredAt !== undefined && retiredAt + RETIRED_SEC <= periodEndAt;
   return attestedAt !== undefined && attestedAt <= periodEndAt && !isGone;
+}
+
+/** The list of oracles up to 0.8.0, which know no limit but the contract's. */
+export function olderLotList<T extends Candidate>(lots: Iterable<T>, periodEndAt: bigint): T[] {
+  const due = [...lots].filter((lot) => isDue(lot, periodEndAt)).sort(byAttestation);
+  return due.slice(0, MAX_LOT_COUNT).sort((a, b) => compare(a.lotId, b.lotId));
 }
 
 /**
@@ -76,16 +107,21 @@ export function lotList<T extends Candidate>(lots: Iterable<T>, periodEndAt: big
   const due = [...lots].filter((lot) => isDue(lot, periodEndAt));
   const named = due.filter(({ lotId }) => lastIds.has(lotId));
   const others = due.filter(({ lotId }) => !lastIds.has(lotId));
-  others.sort((a, b) => compare(a.attestedAt!, b.attestedAt!) || compare(a.lotId, b.lotId));
+  others.sort(byAttestation);
   const limit = Math.max(maxLotCount, lastIds.size);
-  let takenCount = named.reduce((sum, { gpuCount = 0n }) => sum + gpuCount, 0n);
+  const enteringCount = Math.max(limit - lastIds.size, MAX_REPLACED_LOTS);
+  const lotCount = Math.min(limit, named.length + enteringCount);
+  let taken = named.reduce(addLot, NOTHING_TAKEN);
   for (const lot of others) {
-    const { gpuCount = 0n } = lot;
-    if (whyNoRoom(gpuCount, { lotCount: named.length, gpuCount: takenCount }, limit) !== undefined) continue;
+    if (whyNoRoom(lot.gpuCount ?? 0n, taken, lotCount) !== undefined) continue;
     named.push(lot);
-    takenCount += gpuCount;
+    taken = addLot(taken, lot);
   }
   return named.sort((a, b) => compare(a.lotId, b.lotId));
+}
+
+function byAttestation(a: Candidate, b: Candidate): number {
+  return compare(a.attestedAt!, b.attestedAt!) || compare(a.lotId, b.lotId);
 }
 
 function compare(a: bigint, b: bigint): number {

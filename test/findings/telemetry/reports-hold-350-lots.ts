@@ -6,7 +6,7 @@ import { network } from "hardhat";
 
 import { send } from "../../../server/protocol/contracts.ts";
 import { CALL_DATA_BYTES, TRANSACTION_GAS } from "../../../server/protocol/gasLimit.ts";
-import { MAX_REPORTED_LOTS } from "../../../server/protocol/telemetry/lotList.ts";
+import { MAX_REPLACED_LOTS, MAX_REPORTED_LOTS } from "../../../server/protocol/telemetry/lotList.ts";
 import { filingCall, reportCall } from "../../../server/protocol/telemetry/report.ts";
 import { Pen, START_AT, deployTelemetry, idle, later, oracleWallets } from "../../contracts/reports.ts";
 import { registerLots, type Reading } from "../../contracts/reports.ts";
@@ -50,6 +50,14 @@ describe("The lots of a report, of 600 that are registered", function () {
     const pen = await penOf(85);
     expect((await costOf(pen, linesOf(MAX_REPORTED_LOTS))).gas).to.be.at.most(TRANSACTION_GAS);
     expect((await costOf(pen, linesOf(380))).gas).to.be.above(TRANSACTION_GAS);
+  });
+
+  it("fit the gas with 256 oracles if all leave and 100 others enter", async () => {
+    const pen = await penOf(85);
+    await pen.file(linesOf(MAX_REPORTED_LOTS));
+    for (let lotId = 1; lotId <= MAX_REPORTED_LOTS; lotId++) await w.registry.connect(w.operator).retireLot(lotId);
+    const entering = linesOf(MAX_REPORTED_LOTS + MAX_REPLACED_LOTS).slice(MAX_REPORTED_LOTS);
+    expect((await costOf(pen, entering)).gas).to.be.at.most(TRANSACTION_GAS);
   });
 
   it("fit a transaction of Arbitrum if they are 350, but not if they are 380", async () => {

@@ -4,6 +4,7 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
+import { until } from "../../../server/base/until.ts";
 import { insertBlocks, insertEvents } from "../../../server/chain/events.ts";
 import { openRegistry } from "../../../server/chain/registry.ts";
 import { ZERO_BYTES32 } from "../../../server/protocol/bytes.ts";
@@ -41,7 +42,7 @@ describe("the registry's events, as an oracle reads them", () => {
     );
   }
 
-  async function open() {
+  async function open(fetchIdentities = (_: string) => Promise.resolve(undefined)) {
     let [version, rowCount] = [0, 0];
     const db = {
       async query(text: string, values: unknown[]) {
@@ -52,7 +53,14 @@ describe("the registry's events, as an oracle reads them", () => {
     } as Db;
     const methodology = { factors: FACTORS, exceptions: new Map() };
     const files = await openFiles(join(folder, "files"));
-    const registry = openRegistry({ db, files, identities: [], methodology, version: () => version++ });
+    const registry = openRegistry({
+      db,
+      files,
+      identities: [],
+      fetchIdentities,
+      methodology,
+      version: () => version++,
+    });
     const lotsAt = async (timeAt: bigint) => [...(await registry.at(timeAt)).lots.keys()].map(Number);
     return { registry, lotsAt, rowCount: () => rowCount };
   }
@@ -82,6 +90,34 @@ describe("the registry's events, as an oracle reads them", () => {
     await lotsAt(99n);
     await register(2, [2]);
     expect(await lotsAt(99n)).to.deep.equal([1, 2, 3]);
+  });
+
+  it("make it seek no identities of unreported lots while all of them would not fit into memory", async () => {
+    const soughtWith = async (lotCount: number) => {
+      await store.db.query("delete from blocks");
+      await insertBlocks(store.db, [{ number: 1n, hash: keccakText("1"), time: 10n }]);
+      const place = { block: 1n, txHash: ZERO_BYTES32, address: "", contract: "registry" } as const;
+      await insertEvents(store.db, [
+        { ...place, logIndex: 0, contract: "telemetry", name: "Opened", args: { epoch: "1", maxDelaySec: "3600" } },
+      ]);
+      for (let count = 1; count <= lotCount; count++) {
+        const lotId = String(count);
+        const lot = { gpuCount: String(2 ** 20), tdpW: "700", identityRoot: keccakText(lotId) };
+        await insertEvents(store.db, [
+          { ...place, logIndex: 2 * count, name: "LotRegistered", args: { lotId, siteId: "1", lot } },
+          { ...place, logIndex: 2 * count + 1, name: "Attested", args: { lotId, level: "1", expiresAt: "99999" } },
+        ]);
+      }
+      const sought = new Set<string>();
+      const { registry } = await open((root) => Promise.resolve(void sought.add(root)));
+      const { isCrowded } = await registry.at(99n);
+      await until(() => isCrowded === true || sought.size === lotCount, "the search for all identities");
+      return [sought.size, isCrowded];
+    };
+    expect([await soughtWith(4), await soughtWith(5)]).to.deep.equal([
+      [4, false],
+      [0, true],
+    ]);
   });
 
   it("leave the intake its directory while newer ones are asked for", async () => {

@@ -54,6 +54,13 @@ describe("protocol list of lots", () => {
     expect(listed([lot(1, HOUR), lot(2, 2n * HOUR)], 1, [2])).to.deep.equal([2]);
   });
 
+  it("gives away at most 100 freed places in an hour, and any number that were free before", () => {
+    const lots = Array.from({ length: 700 }, (_, index) => lot(index + 1, HOUR, index < 350 ? HOUR : undefined));
+    const firstIds = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
+    const countsAfter = [350, 200, 0].map((count) => listed(lots, 350, firstIds(count), HOUR + RETIRED_SEC).length);
+    expect(countsAfter).to.deep.equal([100, 150, 350]);
+  });
+
   describe("with large lots", () => {
     const sized = (...gpuCounts: number[]) =>
       gpuCounts.map((gpuCount, place) => ({ ...lot(place + 1, HOUR), gpuCount: BigInt(gpuCount) }));
@@ -62,6 +69,12 @@ describe("protocol list of lots", () => {
       const lots = sized(MAX_LOT_DEVICES + 1, MAX_LOT_DEVICES, 8);
       expect(listed(lots, 2)).to.deep.equal([2, 3]);
       expect(listed(lots, 2, [1])).to.deep.equal([1, 2]);
+    });
+
+    it("admits 5,000,000 GPUs in all, and counts a larger named lot as the longest list", () => {
+      const most = Array.from({ length: 5 }, () => MAX_LOT_DEVICES);
+      expect(listed(sized(...most, 805_697, 805_696, 1), 350)).to.deep.equal([1, 2, 3, 4, 7]);
+      expect(listed(sized(10 ** 9, ...most), 350, [1])).to.deep.equal([1, 2, 3, 4]);
     });
 
     it("keeps the sum of all GPUs within 32 bits, also beside such a named lot", () => {

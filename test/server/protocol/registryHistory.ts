@@ -113,6 +113,10 @@ describe("protocol registry history", () => {
       expect(expected([2n ** 21n, 8n], [2])).to.deep.equal([2]);
       expect(expected([2n ** 21n, 8n], [1, 2])).to.deep.equal([1, 2]);
     });
+
+    it("finds such a lot in the place of one that waits", () => {
+      expect(expected([8n, 8n, 2n ** 21n], [1, 3], [1])).to.deep.equal([1, 2]);
+    });
   });
 
   function voided(time: bigint, level: bigint): ContractEvent {
