@@ -73,6 +73,7 @@ export async function planInventory(
     hasEachGpu: true,
     rows: listed,
     hasInvoices: cost !== undefined,
+    isSentLater: context.signingDelaySec !== undefined,
   });
   const crowded = await demandReportRoom(context, [lotId]);
   const shared = await demandNoDuplicate(context, { lotId, purpose: "attest", boards, seen: listed });

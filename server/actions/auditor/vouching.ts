@@ -3,6 +3,7 @@ import { countListedGpus, isFutureDay, isWrongCount } from "../../audit/statedLo
 import { isSameModel } from "../../protocol/hardware/gpuModels.ts";
 import { isOtherModel } from "../../protocol/hardware/modelNames.ts";
 import { demand } from "../../protocol/refusal.ts";
+import { isUuid } from "../../protocol/telemetry/boardNames.ts";
 import type { NamedDevice } from "../../protocol/telemetry/identityTree.ts";
 import { chainTimeAt, type Effect } from "../action.ts";
 import { isFacilityRenewal, isInFacility } from "../duplicates/taken.ts";
@@ -36,6 +37,11 @@ const NO_INVOICES = {
   ja: "請求書と照合していないため、この証明は取得原価を確認していません。融資額は取得原価に基づいて決まります。",
 };
 
+const SENT_LATER = {
+  en: "These GPUs were compared only with lots that are attested now. Have this attestation executed before you prepare another one, or the same GPUs could be attested in two lots.",
+  ja: "これらのGPUは、現時点で証明済みのロットとのみ比較しています。同じGPUが2つのロットで証明されないよう、この証明を実行してから次の証明を準備してください。",
+};
+
 /** What a command has in hand for an attestation. */
 export interface Evidence {
   /** The lot's list, which the caller has verified against the identity root. */
@@ -46,6 +52,8 @@ export interface Evidence {
   readonly rows?: readonly SeenBoard[];
   /** The caller has compared the cost with invoices. */
   readonly hasInvoices?: boolean;
+  /** The attestation is saved for a multisig or a custodian, so nothing compares it again when it is sent. */
+  readonly isSentLater?: boolean;
 }
 
 export interface Vouching {
@@ -65,7 +73,7 @@ export interface Vouching {
 export async function compareRegistration(
   chain: RegistryChain,
   lotId: bigint,
-  { boards, hasEachGpu = false, rows = [], hasInvoices = false }: Evidence,
+  { boards, hasEachGpu = false, rows = [], hasInvoices = false, isSentLater = false }: Evidence,
 ): Promise<Vouching> {
   const lot = await readRegistration(chain, lotId);
   const models = [...new Set(rows.map(({ model }) => model))];
@@ -97,7 +105,7 @@ export async function compareRegistration(
 
   const isChecked: Partial<Record<StatedField, boolean>> = {
     identityRoot: hasEachGpu,
-    gpuNames: rows.length > 0 && rows.every(({ names }) => names.length > 1),
+    gpuNames: rows.length > 0 && rows.every(({ names }) => names.some(isUuid) && !names.every(isUuid)),
     gpuCount: boards !== undefined,
     modelName: rows.length > 0 && models.every((model) => model !== undefined && isSameModel(model, lot.modelName)),
     costAssets: hasInvoices,
@@ -111,6 +119,7 @@ export async function compareRegistration(
       ...[...differences.values()].map((text) => renewalText(text, holder)),
       uncheckedText(lotId, unchecked),
       ...(hasInvoices ? [] : [NO_INVOICES]),
+      ...(isSentLater ? [SENT_LATER] : []),
     ],
     registration: { ...lot, differing: [...differences.keys()], unchecked },
   };

@@ -239,8 +239,8 @@ function isOriginal({ sides: [own, other] }: Overlap): boolean {
 }
 
 /**
- * No GPU gets valid evidence in two lots. Apart from that, an original and a repair are never refused, nor a pledged lot
- * that takes nothing from another: without evidence they would lose their value, and no deposit would be safer.
+ * No GPU gets valid evidence in two lots. Apart from that and `demandNotTaken`, an original and a repair pass. So does a
+ * pledged lot that takes nothing from another: without evidence they would lose their value, and no deposit would be safer.
  */
 async function stopsAttestation({ contracts: { registry } }: ListedChain, overlap: Overlap, isAtRisk: boolean) {
   const [own, { listing: other }] = overlap.sides;

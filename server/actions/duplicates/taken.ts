@@ -1,6 +1,7 @@
 import { INVENTORY_LEVEL } from "../../audit/inventory.ts";
 import { isInUse, isUnderLien, type Listing } from "../../audit/listings.ts";
 import { Refusal } from "../../protocol/refusal.ts";
+import { chainTimeAt } from "../action.ts";
 import type { ListedChain } from "./lists.ts";
 import { DUPLICATE_WORDS } from "./words.ts";
 
@@ -38,9 +39,19 @@ export async function demandNotTaken(
   const financed = await findFinanced(chain, lotId, [...sharing.keys()]);
   for (const [listing, names] of sharing) {
     const isFinanced = financed.includes(listing);
-    if (!isFinanced && !(isInUse(listing) && (await chain.contracts.registry.evidenceClass(listing.lotId)) > 0n))
-      continue;
+    if (!isFinanced && !(await hasEvidence(chain, listing))) continue;
     const text = isFinanced ? DUPLICATE_WORDS.financed(listing, names) : DUPLICATE_WORDS.attested(listing.lotId, names);
     throw new Refusal("Attestation_OtherLot", { ...text, name: names[0]!, lotId: listing.lotId });
   }
+}
+
+/** A freeze only suspends the evidence of a list that came after the proof: it counts again when the freeze ends. */
+async function hasEvidence(chain: ListedChain, listing: Listing): Promise<boolean> {
+  const [{ registry }, { lotId }] = [chain.contracts, listing];
+  if (!isInUse(listing)) return false;
+  const { expiresAt } = await registry.attestations(lotId, INVENTORY_LEVEL);
+  if (expiresAt <= (await chainTimeAt(chain))) return false;
+  if (!(await registry.isFrozen(lotId))) return true;
+  const [proven, rootIndex] = await Promise.all([registry.duplicateOf(lotId), registry.rootIndex(lotId)]);
+  return proven.rootIndex !== rootIndex;
 }

@@ -106,7 +106,10 @@ export async function openLotChain(options: AttestOptions): Promise<LotChain | u
         return point;
       },
       demandRoom: async () => (await demandReportRoom(chain, [lotId]).catch(throwInWords)).map(({ en }) => en),
-      compare: (boards) => compareRegistration(chain, lotId, { boards, hasEachGpu: true }).catch(throwInWords),
+      compare: (boards) =>
+        compareRegistration(chain, lotId, { boards, hasEachGpu: true, isSentLater: as !== undefined }).catch(
+          throwInWords,
+        ),
       close,
     };
   } catch (error) {

@@ -94,10 +94,8 @@ export async function startAttesting() {
     const detached = await service.bundle(claims, { ...OVERALL, ...times });
     write("tokens.json", JSON.stringify({ result_code: 0, result_message: "Ok", claims, detached_eat: detached }));
     write("identities.ndjson", lines);
-    return [
-      ...["attest", "--lot", String(lotId), "--nonce", NONCE, "--jwks", "jwks.json", "--tokens", "tokens.json"],
-      ...["--identities", "identities.ndjson", "--in-order", "--files", program.apiUrl, "--allow-private"],
-    ];
+    const evidence = `--nonce ${NONCE} --jwks jwks.json --tokens tokens.json --identities identities.ndjson --in-order`;
+    return `attest --lot ${lotId} ${evidence} --files ${program.apiUrl} --allow-private`.split(" ");
   };
 
   const govern = async (verb: string, level: number, { lotId }: Lot, ...flags: string[]) => {

@@ -3,8 +3,10 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
+import { nodeKeyHashes } from "../../../server/audit/lotRecord.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { boardLine } from "../../../server/protocol/telemetry/boardNames.ts";
+import { identified, identifiedLeaf } from "../../../server/protocol/telemetry/identityTree.ts";
 import { startAttesting, type AttestingStage, type StatedLot } from "./attestingStage.ts";
 
 // An operator wants a second loan on the same GPUs. It registers them by their serials and by their UUIDs.
@@ -90,6 +92,30 @@ describe("GPUs that another lot has", () => {
       await stage.swap(financed, stage.newList(2));
       await gpus.expectRefused(await stage.swap(earlier, gpus[names]));
     });
+
+  it("are refused while their evidence in a frozen lot would return with the end of its freeze", async () => {
+    const gpus = newGpus();
+    const second = await stage.swap(await stage.register({}, gpus.serials), gpus.uuids);
+    const original = await stage.register();
+    await stage.inventory(original);
+    const frozen = await stage.register({}, stage.listOf(original.boards.map(({ name }) => name)));
+    await stage.bypass(frozen, 1);
+    const devices = identified(original.boards, await nodeKeyHashes(stage.registry))!;
+    const [one, other] = [original, frozen].map(({ lotId }) => identifiedLeaf(lotId, devices, 0));
+    await send(stage.registry.proveDuplicate(one!, other!, stage.operator.address));
+    await stage.program.follow();
+    expect((await stage.inventory(original)).code, "a proven copy stops no renewal").to.equal(0);
+    await gpus.inventory(await stage.swap(frozen, gpus.serials));
+    expect((await gpus.inventory(second)).said).to.include(`Lot ${frozen.lotId} has valid evidence`);
+  });
+
+  it("cannot be found in attestations that wait in a Safe, which both commands say", async () => {
+    const [lot, { auditor }] = [await stage.register(), stage.world.cast];
+    for (const attest of [stage.inventory, stage.vendor]) {
+      expect((await attest(lot, "--dry-run")).text).not.to.include("before you prepare another");
+      expect((await attest(lot, "--dry-run", "--as", auditor.address)).text).to.include("before you prepare another");
+    }
+  });
 
   it("are attested once that lot has given them up, if no facility has lent on them", async () => {
     const gpus = newGpus();
