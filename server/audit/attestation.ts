@@ -1,7 +1,7 @@
 import { createLocalJWKSet, decodeProtectedHeader, errors, jwtVerify, type JSONWebKeySet, type JWTPayload } from "jose";
 
 import { hexOf, type Hex } from "../protocol/bytes.ts";
-import { mayShare, namesOf, type Board } from "../protocol/telemetry/boardNames.ts";
+import { isUeid, mayShare, namesOf, type Board } from "../protocol/telemetry/boardNames.ts";
 import { canonicalDeviceName, identityAnchor } from "../protocol/telemetry/identity.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 
@@ -126,7 +126,7 @@ export async function verifyBundle(
 
 /** Whether the attestation id of a board is known. A lot can be registered by it. */
 function hasUeid({ name, ueid }: Board): boolean {
-  return ueid !== undefined || /^\d{30,}$/.test(name);
+  return ueid !== undefined || isUeid(name);
 }
 
 /** The boards whose attestation id is not known and that no token names. */

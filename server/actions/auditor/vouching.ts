@@ -3,7 +3,7 @@ import { countListedGpus, isFutureDay, isWrongCount } from "../../audit/statedLo
 import { isSameModel } from "../../protocol/hardware/gpuModels.ts";
 import { isOtherModel } from "../../protocol/hardware/modelNames.ts";
 import { demand } from "../../protocol/refusal.ts";
-import { isUuid } from "../../protocol/telemetry/boardNames.ts";
+import { isUeid, isUuid } from "../../protocol/telemetry/boardNames.ts";
 import type { NamedDevice } from "../../protocol/telemetry/identityTree.ts";
 import { chainTimeAt, type Effect } from "../action.ts";
 import { isFacilityRenewal, isInFacility } from "../duplicates/taken.ts";
@@ -35,6 +35,11 @@ type StatedField = keyof typeof FIELDS;
 const NO_INVOICES = {
   en: "No invoices were compared, so this attestation says nothing about the lot's cost. Lenders advance money on that cost.",
   ja: "請求書と照合していないため、この証明は取得原価を確認していません。融資額は取得原価に基づいて決まります。",
+};
+
+const BY_ATTESTATION_ID = {
+  en: "This lot registered GPUs by their attestation ids. A list of serials and UUIDs does not find them here, so the same GPUs could later be attested in another lot. Unless the lot is pledged already, do not attest it: ask the operator to register the GPUs by UUID.",
+  ja: "このロットはGPUを構成証明ID（ueid）で登録しています。シリアル番号とUUIDの棚卸表では検出できないため、同じGPUが後で別のロットでも証明されるおそれがあります。担保提供済みでなければ証明せず、UUIDで登録し直すようGPU事業者に依頼してください。",
 };
 
 const SENT_LATER = {
@@ -117,6 +122,7 @@ export async function compareRegistration(
     effects: await describeRegistration(chain, lot),
     warnings: [
       ...[...differences.values()].map((text) => renewalText(text, holder)),
+      ...(boards?.some(({ name }) => isUeid(name)) === true ? [BY_ATTESTATION_ID] : []),
       uncheckedText(lotId, unchecked),
       ...(hasInvoices ? [] : [NO_INVOICES]),
       ...(isSentLater ? [SENT_LATER] : []),

@@ -86,6 +86,11 @@ export function isUuid(name: string): boolean {
   return name.startsWith("GPU-");
 }
 
+/** Whether a name is an attestation id, which has 160 bits in decimal digits. No serial is that long. */
+export function isUeid(name: string): boolean {
+  return /^\d{30,}$/.test(name);
+}
+
 /** A board's line in the file with all names. It equals the line of the published identities if no other name is known. */
 export function boardLine(board: Board): string {
   const line = JSON.parse(identityLine(board)) as Record<string, string>;
