@@ -91,26 +91,28 @@ export async function compareRegistration(
   const differences = new Map<StatedField, Text>();
   const listedCount = boards && countListedGpus(boards);
   if (isWrongCount(lot.gpuCount, listedCount)) {
-    const text = wrongCountText(lot, listedCount);
+    const wrongCount = wrongCountText(lot, listedCount);
     demand(await isFacilityRenewal(chain, lotId), "Inventory_WrongCount", {
-      en: `${text.en} Nothing was attested. Ask the operator to swap in a list of that length, or to register the lot anew once it is free of any lien.`,
-      ja: `${text.ja}証明は行われていません。同じ数の一覧に差し替えるか、担保権の解除後にロットを登録し直すようGPU事業者に依頼してください。`,
+      en: `${wrongCount.en} Nothing was attested. Ask the operator to swap in a list of that length, or to register the lot anew once it is free of any lien.`,
+      ja: `${wrongCount.ja}証明は行われていません。同じ数の一覧に差し替えるか、担保権の解除後にロットを登録し直すようGPU事業者に依頼してください。`,
     });
-    differences.set("gpuCount", text);
+    differences.set("gpuCount", wrongCount);
   }
   if (isFutureDay(lot.commissionedAt, await chainTimeAt(chain))) {
-    const text = futureDayText(lot);
+    const futureDay = futureDayText(lot);
     // No swap can correct the day, so this also passes after a repair.
     demand(await isInFacility(chain, lotId), "Inventory_NotInService", {
-      en: `${text.en} Nothing was attested. Ask the operator to correct that day, which it can while the lot is free of any lien.`,
-      ja: `${text.ja}証明は行われていません。稼働開始日の修正をGPU事業者に依頼してください。修正できるのは担保権がない間だけです。`,
+      en: `${futureDay.en} Nothing was attested. Ask the operator to correct that day, which it can while the lot is free of any lien.`,
+      ja: `${futureDay.ja}証明は行われていません。稼働開始日の修正をGPU事業者に依頼してください。修正できるのは担保権がない間だけです。`,
     });
-    differences.set("commissionedAt", text);
+    differences.set("commissionedAt", futureDay);
   }
 
   const isChecked: Partial<Record<StatedField, boolean>> = {
     identityRoot: hasEachGpu,
-    gpuNames: rows.length > 0 && rows.every(({ names }) => names.some(isUuid) && !names.every(isUuid)),
+    gpuNames:
+      rows.length > 0 &&
+      rows.every(({ names }) => names.some(isUuid) && names.some((name) => !isUuid(name) && !isUeid(name))),
     gpuCount: boards !== undefined,
     modelName: rows.length > 0 && models.every((model) => model !== undefined && isSameModel(model, lot.modelName)),
     costAssets: hasInvoices,

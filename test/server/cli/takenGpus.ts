@@ -115,6 +115,15 @@ describe("GPUs that another lot has", () => {
     expect((await stage.inventory(await stage.register(), "--dry-run")).out).not.to.include("attestation ids");
   });
 
+  it("are not counted as seen by both names if the second one is an attestation id", async () => {
+    const { uuids } = newGpus();
+    const { lotId } = await stage.register({}, uuids);
+    const rows = uuids.boards.map(({ name }, index) => `${name},${String(index + 1).repeat(48)}\n`);
+    writeFileSync(join(stage.world.folder, "ids.csv"), `uuid,ueid\n${rows.join("")}`);
+    const { out } = await stage.run("auditor", "inventory", "--lot", String(lotId), "--list", "ids.csv", "--dry-run");
+    expect(out).to.include("both the serial and the UUID");
+  });
+
   it("cannot be found in attestations that wait in a Safe, which both commands say", async () => {
     const [lot, { auditor }] = [await stage.register(), stage.world.cast];
     for (const attest of [stage.inventory, stage.vendor]) {
