@@ -38,19 +38,20 @@ export function alertsReader(): (view: View, nodes: NodeFacts, filter: AlertFilt
   return async (view, nodes, filter) => {
     const { hash } = view.head;
     if (kept?.hash !== hash) kept = { hash, ...(await chainAlerts(view)) };
-    const { alerts, ofCopies } = kept;
+    const { alerts, ofUnattested } = kept;
     const all = [...alerts, ...(await nodeAlerts(view, nodes, filter.operator))];
-    return [...ranked(all, filter), ...ranked(ofCopies, filter)];
+    return [...ranked(all, filter), ...ranked(ofUnattested, filter)];
   };
 }
 
 /**
- * Of a lot that was never attested only a freeze is told. Anyone can register a copy of a lot and have it frozen, so
- * these alerts are kept apart and come last.
+ * Of a lot that was never attested only a freeze is told, and a short bond if it is pledged. Anyone can register such a
+ * lot, and pledge it or have it frozen, so these alerts are kept apart and come last.
  */
-async function chainAlerts(view: View): Promise<{ alerts: Alert[]; ofCopies: Alert[] }> {
+async function chainAlerts(view: View): Promise<{ alerts: Alert[]; ofUnattested: Alert[] }> {
   const lots = await lotsAfter(view, { limit: ALL }, { wasAttested: true });
   const copies = await lotsAfter(view, { limit: MAX_COUNT }, { wasAttested: false, isFrozen: true });
+  const pledged = await lotsAfter(view, { limit: MAX_COUNT }, { wasAttested: false, isPledged: true });
   const alerts = [
     ...(await haltAlerts(view)),
     ...(await freezeAlerts(view, lots, lots)),
@@ -58,7 +59,8 @@ async function chainAlerts(view: View): Promise<{ alerts: Alert[]; ofCopies: Ale
     ...(await bondAlerts(view, lots)),
     ...lots.flatMap((lot) => evidenceAlerts(lot, view.head.time)),
   ];
-  return { alerts, ofCopies: await freezeAlerts(view, copies, lots) };
+  const frozen = await freezeAlerts(view, copies, [...lots, ...pledged]);
+  return { alerts, ofUnattested: [...frozen, ...(await bondAlerts(view, pledged))] };
 }
 
 /** The most severe first. Among equally severe ones, the newest come first. */
@@ -83,11 +85,7 @@ async function haltAlerts(view: View): Promise<Alert[]> {
  * Two alerts for each proven duplicate: the lot at fault is frozen, and the other lot's operator learns that one of its
  * boards was registered there too.
  */
-async function freezeAlerts(
-  { db }: View,
-  lots: readonly LotDetail[],
-  attested: readonly LotDetail[],
-): Promise<Alert[]> {
+async function freezeAlerts({ db }: View, lots: readonly LotDetail[], others: readonly LotDetail[]): Promise<Alert[]> {
   const proven = eventSql("registry", "DuplicateProven", "e");
   const provenLotId = proven.text("lotId");
   const { rows } = await db.query<{ lotId: string; injuredLotId: string; at: bigint }>(
@@ -96,7 +94,7 @@ async function freezeAlerts(
      where ${proven.is} order by ${provenLotId}, e.block desc, e.log_index desc`,
   );
   const byId = new Map(lots.map((lot) => [lot.lotId, lot]));
-  const operators = new Map([...attested, ...lots].map(({ lotId, operator }) => [lotId, operator]));
+  const operators = new Map([...others, ...lots].map(({ lotId, operator }) => [lotId, operator]));
   return rows.flatMap(({ lotId, injuredLotId, at }): Alert[] => {
     const lot = byId.get(lotId);
     if (lot?.isFrozen !== true) return [];
@@ -137,6 +135,7 @@ async function disputeAlerts(view: View): Promise<Alert[]> {
 /** Lots whose bond is too small. Only pledged lots count, because nobody relies on the others. */
 async function bondAlerts(view: View, lots: readonly LotDetail[]): Promise<Alert[]> {
   const pledged = new Set(lots.flatMap(({ lotId, lienHolder }) => (lienHolder === null ? [] : [lotId])));
+  if (pledged.size === 0) return [];
   return (await bondsOf(view, undefined, [...pledged])).flatMap(
     ({ kind, lotId, operator, isMet, assets, requiredAssets }): Alert[] => {
       if (kind !== "lot" || lotId === null || isMet || !pledged.has(lotId)) return [];

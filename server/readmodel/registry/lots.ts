@@ -161,6 +161,8 @@ export interface LotFilter {
   readonly isCounted?: boolean | undefined;
   /** Whether an auditor has ever attested it. */
   readonly wasAttested?: boolean | undefined;
+  /** Whether anybody holds a lien on it. */
+  readonly isPledged?: boolean | undefined;
 }
 
 type ListedLot = Pick<LotDetail, "lotId" | "isRetired">;
@@ -193,6 +195,7 @@ export async function listLots(
       (to) => `${lotHad(lienOffered)} and ${newest(anyOffer, lienOffered.text("to"))} = ${to}`,
     ),
     ...where(filter.isFrozen, (is) => `(${lotHad(duplicateProven)} and ${IS_FROZEN}) = ${is}`),
+    ...where(filter.isPledged, (is) => `(${lotHad(lienTaken)} and ${LIEN_HOLDER} is not null) = ${is}`),
     ...where(filter.isRetired, (is) => `${lotIsRetired(LOT_ID)} = ${is}`),
     ...where(filter.wasAttested, (is) => `(${lotHad(attested)}) = ${is}`),
     ...where(filter.isCounted, (is) => `${lotCounts(operator && bound(operator))} = ${is}`),

@@ -194,9 +194,15 @@ describe("read model beside a stranger's lots", () => {
       expect((await model.nodes(PAGE, { isCounted })).map(({ nodeId }) => nodeId)).to.deep.equal(["3", SITE]);
     });
 
-    it("the alerts of attested lots first, and of the others only a freeze", async () => {
+    it("the alerts of attested lots first, and of the others only a freeze and the short bond of a pledged one", async () => {
       const alertIds = (await model.alerts({})).map(({ alertId }) => alertId);
-      expect(alertIds).to.deep.equal([`evidence/${ATTESTED}/1`, "frozen/5", `duplicate/${BOUGHT}/5`]);
+      expect(alertIds).to.deep.equal([
+        `evidence/${ATTESTED}/1`,
+        "frozen/5",
+        `duplicate/${BOUGHT}/5`,
+        "bond/1",
+        "bond/2",
+      ]);
     });
   });
 
