@@ -110,6 +110,7 @@ export const RELEASE_PATHS = {
     "test/server/chain/blockTimes.ts",
     "test/server/cli/deployAmsterdam.ts",
     "test/server/cli/oracle.ts",
+    "test/server/strangers/extremeValues.ts",
   ],
   pilot: ["test/job/pilot"],
   geth: ["test/geth"],
