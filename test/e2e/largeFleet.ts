@@ -70,6 +70,7 @@ export async function enlarge(page: Page, lotCount: number): Promise<Map<string,
     if (LISTS.test(url.pathname) && url.searchParams.get("limit") !== "1")
       for (const name of ["after", "before"]) real.searchParams.delete(name);
     real.searchParams.delete("operator"); // The visitor owns the whole fleet.
+    real.searchParams.delete("isCounted"); // All its lots count, so their ids have no gaps.
     const response = await route.fetch({ url: real.href });
     const text = await response.text();
     const contentType = response.headers()["content-type"] ?? "";
