@@ -9,6 +9,7 @@ import { timedFetch } from "../../server/protocol/timedFetch.ts";
 import type { Running } from "../../world/launch.ts";
 import { fund } from "../../world/seed.ts";
 import { askChain } from "../chaos/pace.ts";
+import { BLOCKS_PER_SEC, STATE_COUNT } from "./agedNode.ts";
 import { STEADY_COUNT } from "./network.ts";
 import type { Opened } from "./opening.ts";
 import type { Services } from "./services.ts";
@@ -18,10 +19,9 @@ import type { Services } from "./services.ts";
 
 /** The hours after which the keeper is stopped so that its work waits, and after which the fast part begins and ends. */
 export const FAST_HOURS = { pause: 47, first: 50, last: 52 } as const;
-const BLOCK_MS = 200;
+const BLOCK_MS = 1_000 / BLOCKS_PER_SEC;
 /** A block is sealed 1.6 seconds after its receipts. */
 const UNSEALED_COUNT = 8;
-const STATE_COUNT = 128;
 /** An API that stood still during so many blocks would need a state that the node has dropped. */
 const WATCHED_COUNT = 175;
 const BOND = "1";

@@ -1,5 +1,6 @@
 import { ZeroHash, id, toQuantity } from "ethers";
 
+import { atBlock, tagOf } from "./blockTags.ts";
 import type { RpcCall } from "./limits.ts";
 
 // Makes a node look like one with preconfirmations. Its newest blocks count as not sealed: they are hidden, but the
@@ -11,15 +12,8 @@ export interface Answer {
   readonly error?: { readonly code?: number; readonly message?: string; readonly data?: string };
 }
 
-/** Where each method takes its block. */
-const BLOCK_PLACES: Record<string, number> = {
-  eth_getBlockByNumber: 0,
-  eth_call: 1,
-  eth_estimateGas: 1,
-  eth_getBalance: 1,
-  eth_getCode: 1,
-  eth_getTransactionCount: 1,
-};
+export type Ask = (call: RpcCall) => Promise<Answer>;
+
 /** Nodes differ in the block hash of an early receipt, so these take turns. */
 const EARLY_HASHES = [ZeroHash, null, id("a provisional hash")];
 
@@ -28,12 +22,10 @@ export async function preconfirmed(
   call: RpcCall,
   sealedNumber: number,
   tally: { earlyCount: number },
-  ask: (call: RpcCall) => Promise<Answer>,
+  ask: Ask,
 ): Promise<Answer> {
   const { method } = call;
-  const params = [...call.params];
-  const place = BLOCK_PLACES[method];
-  if (place !== undefined && (params[place] ?? "latest") === "latest") params[place] = toQuantity(sealedNumber);
+  const { params } = tagOf(call) === "latest" ? atBlock(call, toQuantity(sealedNumber)) : call;
   if (method === "eth_blockNumber") return { result: toQuantity(sealedNumber) };
   if (method === "eth_getBlockByNumber" && Number(params[0]) > sealedNumber) return { result: null };
   const answer = await ask({ ...call, params });

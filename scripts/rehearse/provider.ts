@@ -5,6 +5,8 @@ import { json } from "node:stream/consumers";
 
 import { MULTICALL, MULTICALL_ABI } from "../../server/chain/contractCalls.ts";
 import { REQUEST_MS } from "../../server/protocol/timedFetch.ts";
+import type { AgedNode } from "./agedNode.ts";
+import { answerLate } from "./lateNode.ts";
 import { FREE_CREDITS, RANGE_REFUSALS, creditsOf, type RefuseRange, type RpcCall } from "./limits.ts";
 import type { Network } from "./network.ts";
 import { preconfirmed, type Answer } from "./preconfirming.ts";
@@ -54,7 +56,13 @@ export function compressedPlan(): Plan {
   return { refuseRange: RANGE_REFUSALS["Alchemy, free"], isTooMany: () => ++count % REFUSED_EVERY === 0 };
 }
 
-type Behind = Pick<Network, "url"> & Partial<Pick<Network, "resolveTag" | "onSent" | "sealedNumber">>;
+interface Behind extends Pick<Network, "url">, Partial<Pick<Network, "resolveTag" | "onSent" | "sealedNumber">> {
+  readonly aged?: AgedNode;
+  /** The newest block of the node that gets the next request, if that node is late. */
+  lateNumber?(): number | undefined;
+}
+
+const isMulticall = (address: string | null) => address?.toLowerCase() === MULTICALL.toLowerCase();
 
 /** Without a plan, the account has no limits. */
 export async function startProvider(network: Behind, plan?: Plan): Promise<Provider> {
@@ -62,24 +70,30 @@ export async function startProvider(network: Behind, plan?: Plan): Promise<Provi
   const refused = { rate: 0, range: 0 };
   const tally = { earlyCount: 0 };
 
-  const answerOf = (call: RpcCall): Promise<Answer> => {
+  const answerOf = (call: RpcCall, lateNumber: number | undefined): Promise<Answer> => {
+    if (lateNumber !== undefined) return answerLate(call, lateNumber, withinLimits);
     const sealedNumber = network.sealedNumber?.();
-    return sealedNumber === undefined ? passOn(call) : preconfirmed(call, sealedNumber, tally, passOn);
+    return sealedNumber === undefined ? withinLimits(call) : preconfirmed(call, sealedNumber, tally, withinLimits);
+  };
+
+  const withinLimits = async (given: RpcCall): Promise<Answer> => {
+    const call = { ...given, params: given.params.map((one) => network.resolveTag?.(one) ?? one) };
+    const { fromBlock = "latest", toBlock } = (call.params[0] ?? {}) as Record<string, string | undefined>;
+    const numberOf = async (tag: string) => (await network.aged?.numberOf(tag)) ?? Number(tag);
+    const refusal =
+      toBlock === undefined ? undefined : plan?.refuseRange(await numberOf(fromBlock), await numberOf(toBlock));
+    if (refusal === undefined) return await (network.aged?.answer(call, passOn) ?? passOn(call));
+    refused.range += 1;
+    return refusal;
   };
 
   const passOn = async (call: RpcCall): Promise<Answer> => {
     const { method } = call;
-    const params = call.params.map((one) => network.resolveTag?.(one) ?? one);
-    const [first, block] = params;
-    const { to, data = "", fromBlock, toBlock } = (first ?? {}) as Record<string, string | undefined>;
-    if (method === "eth_getCode" && first === MULTICALL) return { result: "0x60" };
-    if (method === "eth_call" && to === MULTICALL) return await multicall(network.url, data, block);
-    const refusal = toBlock === undefined ? undefined : plan?.refuseRange(Number(fromBlock), Number(toBlock));
-    if (refusal !== undefined) {
-      refused.range += 1;
-      return refusal;
-    }
-    const answer = await post<Answer>(network.url, { ...call, params });
+    const [first, ...place] = call.params;
+    const { to = "", data = "" } = (first ?? {}) as Record<string, string | undefined>;
+    if (method === "eth_getCode" && isMulticall(first as string)) return { result: "0x60" };
+    if (method === "eth_call" && isMulticall(to)) return await multicall(network.url, data, place);
+    const answer = await post<Answer>(network.url, { jsonrpc: "2.0", ...call });
     if (method === "eth_sendRawTransaction" && answer.error === undefined) await network.onSent?.(first as string);
     return answer;
   };
@@ -94,7 +108,8 @@ export async function startProvider(network: Behind, plan?: Plan): Promise<Provi
         return;
       }
       calls.push(...asked.map(({ method }) => ({ method })));
-      const answers = await Promise.all(asked.map(answerOf));
+      const lateNumber = network.lateNumber?.();
+      const answers = await Promise.all(asked.map((call) => answerOf(call, lateNumber)));
       const bodies = answers.map(({ result, error }, place) => ({
         jsonrpc: "2.0",
         id: asked[place]!.id,
@@ -122,7 +137,8 @@ export async function startProvider(network: Behind, plan?: Plan): Promise<Provi
   };
 }
 
-async function multicall(url: string, data: string, block: unknown): Promise<Answer> {
+/** `place` has the block, and any overrides. */
+async function multicall(url: string, data: string, place: readonly unknown[]): Promise<Answer> {
   const [asked] = MULTICALL_ABI.decodeFunctionData("aggregate3", data) as unknown as [
     { target: string; callData: string }[],
   ];
@@ -130,7 +146,7 @@ async function multicall(url: string, data: string, block: unknown): Promise<Ans
     jsonrpc: "2.0",
     id,
     method: "eth_call",
-    params: [{ to: target, data: callData }, block],
+    params: [{ to: target, data: callData }, ...place],
   }));
   const results = (await post<Answer[]>(url, batch)).map(({ result, error }) => [
     result !== undefined,
