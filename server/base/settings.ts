@@ -161,6 +161,14 @@ export const SETTINGS = {
     default: undefined,
     secret: false,
   },
+  eventsDir: {
+    env: "RACKBOND_EVENTS",
+    description:
+      "folder in which commands, the keeper and `provider` keep their searches of the chain's events, or `off`; default: ~/.rackbond/events",
+    type: { kind: "text", pattern: /^[^\0]{0,4096}$/, form: "path, or off" },
+    default: undefined,
+    secret: false,
+  },
   methodologyFile: {
     env: "RACKBOND_METHODOLOGY",
     description:

@@ -1,5 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
-
 import { toQuantity } from "ethers";
 
 import { Failure, codeOf } from "../base/failure.ts";
@@ -16,6 +14,7 @@ import { isLateNode, noHistory, proposedEnd, type RpcError } from "./rpcError.ts
 // without the block refuses that. Older blocks are read in ranges, together with the header of the last one, which a late
 // node does not have. Some nodes also say that there are no logs in blocks whose receipts they have pruned. So a search
 // that begins long ago also asks for a witness: a log that is known to be in one of its first blocks.
+// This is the only reader of events, and it runs in a browser too.
 
 /** An event as eth_getLogs returns it. */
 export interface RpcLog {
@@ -79,9 +78,24 @@ export interface LogOptions {
   readonly isOwn?: boolean;
 }
 
+/** The logs of one range, and the header of its last block. */
+export interface LogRange {
+  readonly logs: readonly RpcLog[];
+  readonly last: RpcHeader;
+}
+
 export interface LogReader {
   /** The logs that eth_getLogs should return for these parameters. */
   read(request: LogRequest): Promise<RpcLog[]>;
+  /** The logs of blocks that are not new, range by range. No list of the filter may exceed `MAX_FILTER_COUNT`. */
+  scan(filter: LogFilter, from: bigint, to: bigint): AsyncIterable<LogRange>;
+  /**
+   * The logs of some old blocks, which are given in ascending order, and of those near them. Undefined if one of the given
+   * blocks has none. An empty answer thus needs no proof, and blocks within one range cost one request.
+   */
+  readAt(filter: LogFilter, blocks: readonly number[]): Promise<RpcLog[] | undefined>;
+  /** The header at a tag or a number. A node that lacks the block is asked again. */
+  header(tag: string): Promise<RpcHeader>;
   /** Notes the newest block, if another request happened to return it. */
   see(newest: RpcHeader): void;
   /** The header of a block that a node did not have. Other nodes are asked if the block is not newer than the newest. */
@@ -98,7 +112,7 @@ interface Witness {
 const NEW_SEC = 60;
 const LEAST_NEW_COUNT = 4;
 /** The follower may leave the new blocks for its next turn, and calls at its own head need one of a node's 128 states. */
-const MOST_NEW_COUNT = 64;
+export const MOST_NEW_COUNT = 64;
 /** Blocks have their time in whole seconds, so a few of them can seem to have no interval. */
 const LEAST_BLOCK_SEC = 0.1;
 /** The number of blocks over which the block interval is measured. */
@@ -123,6 +137,8 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
   const size = openRangeSize();
   let newest: { readonly header: RpcHeader; readonly seenMs: number } | undefined;
   let blockSec: number | undefined;
+  /** The headers of new blocks that earlier searches have read, by their number. */
+  const seen = new Map<bigint, RpcHeader>();
 
   const isThere = ([answer]: readonly RpcAnswer[]) => answer?.result !== undefined && answer.result !== null;
   const headerAt = (tag: string) => ({ method: "eth_getBlockByNumber", params: [tag, false] });
@@ -133,7 +149,7 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
       const found = await work();
       if (found !== undefined) return found;
       // The pause is random, so that requests which were sent together are repeated apart and reach different nodes.
-      if (pauseMs !== undefined) await sleep(pauseMs * (0.5 + Math.random()));
+      if (pauseMs !== undefined) await new Promise((done) => setTimeout(done, pauseMs * (0.5 + Math.random())));
     }
     throw new Failure(
       "Chain_NodeLate",
@@ -208,6 +224,11 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
   /** Older blocks, in ranges that the service takes. */
   const inRanges = async (filter: LogFilter, from: bigint, to: bigint): Promise<RpcLog[]> => {
     const logs: RpcLog[] = [];
+    for await (const range of eachOf(filter, from, to)) for (const log of range.logs) logs.push(log);
+    return logs;
+  };
+
+  async function* eachOf(filter: LogFilter, from: bigint, to: bigint): AsyncGenerator<LogRange> {
     let brokenCount = 0;
     const isOld = from <= to && isOlder(from, OLD.sec, OLD.count);
     const witness: Witness = { call: isOld ? await witnessIn(from, to) : undefined, isLacked: false };
@@ -220,13 +241,13 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
         if (!isBroken || end === next) throw error;
         // If one block fails too, the service is away, and this throws.
         if (++brokenCount > BROKEN_COUNT) await rangeOf(filter, next, next, witness);
-        return {};
+        return {} as RpcError;
       });
-      if (Array.isArray(found)) {
+      if ("logs" in found) {
         size.taken(end - next + 1n);
         // Nodes prune their oldest blocks, so the first node has the later ones too if it has the witness.
         if (!witness.isLacked) witness.call = undefined;
-        for (const log of found as RpcLog[]) logs.push(log);
+        yield found;
         next = end + 1n;
         continue;
       }
@@ -234,10 +255,40 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
         size.reset();
         throw refusal(found);
       }
-      const proposed = proposedEnd(found, next);
-      size.refused(end - next + 1n, proposed === undefined ? undefined : proposed - next + 1n);
+      noteRefusal(found, next, end);
     }
-    return logs;
+  }
+
+  const noteRefusal = (error: RpcError, from: bigint, to: bigint) => {
+    const proposed = proposedEnd(error, from);
+    size.refused(to - from + 1n, proposed === undefined ? undefined : proposed - from + 1n);
+  };
+
+  const readAt: LogReader["readAt"] = async (filter, blocks) => {
+    let isFalse = false;
+    const read = await atMost(BLOCKS_AT_ONCE, groupsOf(blocks, Number(size.count())), async (group) => {
+      if (isFalse) return [];
+      const [from, to] = [BigInt(group[0]!), BigInt(group.at(-1)!)];
+      // Another group may have shown meanwhile that this one is too long.
+      const logs = to - from < size.count() ? await glanceAt(filter, from, to) : undefined;
+      const found = logs ?? (await readAt(filter, group));
+      const filled = new Set(found?.map(({ blockNumber }) => Number(blockNumber)));
+      isFalse ||= !group.every((block) => filled.has(block));
+      return found ?? [];
+    });
+    return isFalse ? undefined : read.flat();
+  };
+
+  /** The logs of a range as one node gives them; undefined if the range is too long. */
+  const glanceAt = async (filter: LogFilter, from: bigint, to: bigint): Promise<RpcLog[] | undefined> => {
+    const params = [{ ...filter, fromBlock: toQuantity(from), toBlock: toQuantity(to) }];
+    const answers = await askTwice([{ method: "eth_getLogs", params }], ([answer]) => !isEmpty(answer));
+    const { result, error } = answers[0]!;
+    if (error === undefined) return result as RpcLog[];
+    if (isPruned(answers)) throw refusal(error);
+    if (from === to) return await ofBlock(filter, (await headerOf(toQuantity(to))).hash);
+    noteRefusal(error, from, to);
+    return undefined;
   };
 
   /** The logs of one range, or the service's refusal. */
@@ -246,7 +297,7 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
     from: bigint,
     to: bigint,
     witness: Witness,
-  ): Promise<RpcLog[] | RpcError> => {
+  ): Promise<LogRange | RpcError> => {
     const [fromBlock, toBlock] = [toQuantity(from), toQuantity(to)];
     // If the logs fill the answer to a batch, Geth sends them and refuses the header.
     const errorIn = ([logs, last]: readonly RpcAnswer[]) => logs?.error ?? last?.error;
@@ -270,18 +321,27 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
       if (!hasBlock(answers)) return undefined;
       if (isEmpty(answers[2])) throw dropped(fromBlock);
       // One block cannot be split, but a request by its hash needs no batch.
-      if (from === to && (answers[1]?.error !== undefined || kindIn(answers) === "failed"))
-        return await ofBlock(filter, (await headerOf(toBlock)).hash);
-      return errorIn(answers) ?? (answers[0]!.result as RpcLog[]);
+      if (from === to && (answers[1]?.error !== undefined || kindIn(answers) === "failed")) {
+        const last = await headerOf(toBlock);
+        return { logs: await ofBlock(filter, last.hash), last };
+      }
+      return errorIn(answers) ?? { logs: answers[0]!.result as RpcLog[], last: answers[1]!.result as RpcHeader };
     });
   };
 
   /** New blocks, one by one. */
   const oneByOne = async (filter: LogFilter, from: bigint, to: bigint): Promise<RpcLog[]> => {
     const headers = await patiently(toQuantity(to), async () => {
-      const found = await headersOf(from, to);
-      return isChain(found) ? found : undefined;
+      // The last header is always read anew. Those that it descends from are on the chain too.
+      const known: RpcHeader[] = [];
+      for (let next = from; next < to && seen.has(next); next++) known.push(seen.get(next)!);
+      const found = [...known, ...(await headersOf(from + BigInt(known.length), to))];
+      if (isChain(found)) return found;
+      seen.clear();
+      return undefined;
     });
+    for (const header of headers) if (header.parentHash !== undefined) seen.set(BigInt(header.number), header);
+    for (const number of seen.keys()) if (number + BigInt(2 * MOST_NEW_COUNT) < to) seen.delete(number);
     const read = await atMost(BLOCKS_AT_ONCE, headers, (header) =>
       readInParts(filter, async (part) => (mayHaveLogs(header, part) ? await ofBlock(part, header.hash, header) : [])),
     );
@@ -337,6 +397,13 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
 
   return {
     see,
+    readAt,
+    header: (tag) => (tag === "latest" ? newestHeader(true) : headerOf(tag)),
+    async *scan(filter, from, to) {
+      if (from > to) return;
+      await newCountNow(await newestHeader(false)); // measures the interval, which tells how old a block is
+      yield* eachOf(filter, from, to);
+    },
     async headerAgain(number) {
       if (newest === undefined || BigInt(number) > BigInt(newest.header.number)) return null;
       try {
@@ -388,6 +455,17 @@ export function mayHaveLogs({ logsBloom, transactions }: RpcHeader, filter: LogF
  */
 export function bloomShowsLogs({ logsBloom }: RpcHeader): boolean {
   return logsBloom !== undefined && isInformative(logsBloom as Hex);
+}
+
+/** Ascending blocks in groups that each fit into a range. */
+function groupsOf(blocks: readonly number[], rangeCount: number): number[][] {
+  const groups: number[][] = [];
+  for (const block of blocks) {
+    const group = groups.at(-1);
+    if (group !== undefined && block - group[0]! < rangeCount) group.push(block);
+    else groups.push([block]);
+  }
+  return groups;
 }
 
 /** Whether each block follows the one before it. If not, the chain changed between two answers. */

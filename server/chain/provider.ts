@@ -2,10 +2,12 @@ import { keccak256 as hashOfEthers, type JsonRpcProvider } from "ethers";
 
 import { Failure, messageOf } from "../base/failure.ts";
 import { INTERFACES } from "../protocol/contracts.ts";
-import type { Deployment } from "../protocol/deployment.ts";
 import { keccak256 } from "../protocol/keccak.ts";
 import { Refusal } from "../protocol/refusal.ts";
+import { giveShortcuts } from "../protocol/searches.ts";
+import { keepingOf, type KeptDeployment } from "./keeping.ts";
 import { isLocalChain } from "./pace.ts";
+import { portalHints } from "./portalHints.ts";
 import { SwitchingProvider, type RpcOptions } from "./rpc.ts";
 
 // ethers hashes every address that it reads. This makes it use WebAssembly, which takes a tenth of the time.
@@ -38,16 +40,33 @@ export async function connectChain(
   }
 }
 
+export interface CommandOptions {
+  /** The address of a portal that may say where to look for events. */
+  readonly portal?: string | undefined;
+  /** Whether the command says which blocks' events come from an earlier search. */
+  readonly namesSource?: boolean;
+}
+
 /**
  * Connects a command to the first of several nodes (by comma) that answers, and stays with it until it fails. A command
  * that sends one transaction after the other must not ask a node that has not seen the last one.
  */
 export async function connectFirst(
   urls: string,
-  deployment: Pick<Deployment, "chainId" | "startBlock">,
-): Promise<JsonRpcProvider> {
+  deployment: KeptDeployment,
+  { portal, namesSource }: CommandOptions = {},
+): Promise<SwitchingProvider> {
   const { chainId, startBlock } = deployment;
-  return await connectChain(urls, chainId, { startBlock, isSticky: true, outageMs: COMMAND_OUTAGE_MS });
+  const isPublic = !isLocalChain(chainId);
+  const provider = await connectChain(urls, chainId, {
+    startBlock,
+    isSticky: true,
+    outageMs: COMMAND_OUTAGE_MS,
+    keeping: keepingOf(urls, deployment, { namesSource }),
+    gathersViews: isPublic,
+  });
+  if (isPublic && portal !== undefined) giveShortcuts(provider, { hints: portalHints(portal, provider.readAt) });
+  return provider;
 }
 
 /** The decimals of a token. */

@@ -13,7 +13,8 @@ export interface RangeSize {
 }
 
 const FIRST_COUNT = 10_000n;
-const MOST_COUNT = 100_000n;
+/** A node without a limit gives five years of a fast chain in some dozen ranges. */
+const MOST_COUNT = 1_000_000_000n;
 /** After this many ranges a refused size is tried again, because the refusal may have concerned one crowded range. */
 const FORGET_COUNT = 100;
 

@@ -12,10 +12,11 @@ import { connectFirst } from "../chain/provider.ts";
 import { contractsAt, type Contracts } from "../protocol/contracts.ts";
 import { parseDeployment, type Deployment } from "../protocol/deployment.ts";
 import { wholeIn } from "../wording/typedAmount.ts";
-import { accountIndex } from "./accountIndex.ts";
+import { accountIndex, catchUp } from "./accountIndex.ts";
 import { feeRules, openGasKey } from "./gasKey.ts";
 import { guardedSender, invocationOf, isInDoubt, openOwn, type Attempt, type VerbSender } from "./interruption.ts";
 import { withKeyless, withoutKeyless, type KeylessOptions } from "./multisig/flags.ts";
+import { portalIn } from "./portalDefault.ts";
 import type { RecordingSender } from "./sender.ts";
 
 // Shared by the commands of a person with a key: their options, and what is opened for a verb.
@@ -128,18 +129,22 @@ export async function withContext(
     const deployment = readDeployment(options.deployment);
     const key = await openGasKey(options.gasKey, command);
     closing.add(() => key.close());
-    const provider = await connectFirst(options.rpc, deployment);
+    const provider = await connectFirst(options.rpc, deployment, { portal: portalIn(options) });
     closing.add(() => provider.destroy());
     const signer = new GasSigner(key, provider);
     const { chainId } = deployment;
+    await catchUp(provider, chainId);
     const byDefault = command.options.find(({ long }) => long === "--state")?.defaultValue as string | undefined;
-    const attemptOf = async (isService = false): Promise<Attempt> => ({
-      rules: { provider, signer, chainId, ...finalityAsked(options), ...feeRules() },
-      own: invocationOf(command, deployment.id, signer.address),
-      stateFile,
-      defaultFile: resolve(byDefault ?? stateFile),
-      index: isService ? undefined : await accountIndex(provider, chainId, signer.address),
-    });
+    const attemptOf = async (isService = false): Promise<Attempt> => {
+      const index = await accountIndex(provider, chainId, signer.address);
+      return {
+        rules: { provider, signer, chainId, lastSent: index.lastSent, ...finalityAsked(options), ...feeRules() },
+        own: invocationOf(command, deployment.id, signer.address),
+        stateFile,
+        defaultFile: resolve(byDefault ?? stateFile),
+        index: isService ? undefined : index,
+      };
+    };
     if (options.dryRun === true && isInDoubt(await attemptOf()))
       process.stderr.write("An interrupted command may have taken effect. Without --dry-run you are told more.\n");
     const sender = async ({ isRepeatable = false, isService }: SendingStyle) => {

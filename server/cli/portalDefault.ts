@@ -27,7 +27,12 @@ export function withPortalDefault(command: Command): Command {
 
 /** The portal that a verb was given, by its option or the environment. */
 export function portalOf(verb: Command): string | undefined {
-  const { api, portal } = verb.opts<{ api?: string; portal?: string }>();
+  return portalIn(verb.opts());
+}
+
+/** The same for a verb's options. */
+export function portalIn(options: object): string | undefined {
+  const { api, portal } = options as { api?: string; portal?: string };
   return (api ?? portal ?? process.env["RACKBOND_API"]) || undefined;
 }
 

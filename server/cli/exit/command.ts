@@ -8,6 +8,7 @@ import type { Choice } from "../../exit/places.ts";
 import { openHolder, type Exit, type Step } from "../../exit/steps.ts";
 import { VERBS } from "../../exit/verbs.ts";
 import { buyLot } from "../../exit/windUp.ts";
+import { giveShortcuts } from "../../protocol/searches.ts";
 import { agrees, demandTerminal } from "../asking.ts";
 import { wholeNumber, withKey, withPlace, type PlaceOptions, type SendingOptions } from "../commandContext.ts";
 import { accountIn } from "../deploy/flags.ts";
@@ -25,6 +26,8 @@ interface Options extends SendingOptions, Choice {
 }
 
 const STYLE = { whose: "holder", isRepeatable: true };
+/** An exit depends on no server, not even for hints. */
+const NO_PORTAL = { hints: undefined };
 
 const CHOICES: Record<keyof Choice, () => Option> = {
   facility: () => new Option("--facility <address>", "only this facility").argParser(accountIn),
@@ -68,6 +71,7 @@ export function exitCommand(): Command {
 
 function show(options: PlaceOptions & Choice & { readonly account: string }): Promise<void> {
   return runReading(options, {}, async ({ deployment, provider }) => {
+    giveShortcuts(provider, NO_PORTAL);
     const holdings = await holdingsOf(await openHolder(deployment, provider, options.account), options);
     const lines = holdings.map(({ place, what, shown }) => `${place}, ${what}: ${shown}`);
     return { json: { holdings }, lines: lines.length === 0 ? ["This account has nothing here."] : lines };
@@ -80,6 +84,7 @@ async function stepByStep(options: Options, command: Command, run: (exit: Exit) 
   demandTerminal(options);
   await runSending(options, command, STYLE, async (context) => {
     const { deployment, provider, account, sender, isJson } = context;
+    giveShortcuts(provider, NO_PORTAL);
     if (options.as !== undefined && !dryRun) return await inOneBatch(context, run);
     const steps: (Step & { readonly hash: string | null })[] = [];
     const waiting = new Set<string>();

@@ -1,0 +1,211 @@
+import { join } from "node:path";
+
+import { id, toQuantity } from "ethers";
+
+import { messageOf } from "../base/failure.ts";
+import { openQueue, type Queue } from "../base/queue.ts";
+import { MAX_FILTER_COUNT } from "./filterParts.ts";
+import type { Keeping } from "./keeping.ts";
+import { canKeepIn, readKept, removeKept, writeKept } from "./keptFiles.ts";
+import { MOST_NEW_COUNT, type LogRange, type LogReader, type LogRequest, type RpcLog } from "./logs.ts";
+import { isWanted, type LogFilter } from "./logsBloom.ts";
+
+// Searches the old blocks once, and keeps their logs on the disk. The files hold only what the user's own node has
+// answered. They form a chain: each names the last block before it by its hash, and the node must still have the last one.
+
+export interface KeptLogs extends Pick<LogReader, "read"> {
+  /** Removes the files that serve a filter. Returns false if this program has made them, since it would only repeat that. */
+  discard(filter: LogFilter): Promise<boolean>;
+}
+
+/** The logs of some consecutive blocks. Before the deployment's first block, there is no hash. */
+interface Part {
+  readonly fromBlock: number;
+  readonly beforeHash: string | null;
+  toBlock: number;
+  hash: string | null;
+  readonly logs: RpcLog[];
+  byteCount: number;
+}
+
+/** The files of one filter. */
+interface Series {
+  readonly filter: LogFilter;
+  /** The beginning of the files' paths; undefined if nothing can be kept. */
+  stem: string | undefined;
+  readonly queue: Queue;
+  /** The blocks after the files, for this program's next search. */
+  recent?: Part | undefined;
+  /** Whether this program has searched from the first block. */
+  isOwn: boolean;
+  isNamed: boolean;
+}
+
+/** No re-org replaces an older block, and no node is that late. */
+export const YOUNG_COUNT = 10_000;
+/** What was read is saved after this time, so that an interrupted search goes on. */
+const SAVE_MS = 3_000;
+/** A file of this size is not written again. */
+const PART_BYTES = 4 << 20;
+const BYTES_BESIDE_DATA = 600;
+const PROGRESS_MS = { first: 3_000, later: 30_000 };
+
+export function keptLogs(reader: LogReader, keeping: Keeping): KeptLogs {
+  const { folder, startBlock, say } = keeping;
+  const opened = new Map<string, Series>();
+  let canKeep: Promise<boolean> | undefined;
+
+  const mayKeep = async (): Promise<boolean> => {
+    if (folder === undefined) return false;
+    if (await canKeepIn(folder)) return true;
+    say(`${folder} cannot be written, so each run searches all blocks; name another folder in RACKBOND_EVENTS`);
+    return false;
+  };
+
+  const seriesOf = async ({ address = [], topics }: LogFilter): Promise<Series> => {
+    const isKept = await (canKeep ??= mayKeep());
+    const addresses = [address].flat().map((one) => one.toLowerCase());
+    const isShared = isKept && addresses.every((one) => keeping.addresses.includes(one));
+    const filter = isShared ? { address: keeping.addresses } : { address: addresses.sort(), ...(topics && { topics }) };
+    const key = id(JSON.stringify(filter).toLowerCase()).slice(2, 18);
+    const stem = isKept ? join(folder!, `${keeping.name}-${key}-`) : undefined;
+    if (!opened.has(key)) opened.set(key, { filter, stem, queue: openQueue(), isOwn: false, isNamed: false });
+    return opened.get(key)!;
+  };
+
+  const firstPart = () => partAfter({ toBlock: startBlock - 1, hash: null });
+  const isOnChain = async ({ toBlock, hash }: Part) =>
+    hash === null || (await reader.header(toQuantity(toBlock))).hash === hash;
+
+  /** A failure of the disk costs only the next run's time. */
+  const onDisk = async (series: Series, work: (stem: string) => Promise<void>): Promise<void> => {
+    try {
+      if (series.stem !== undefined) await work(series.stem);
+    } catch (error) {
+      say(`the search cannot be kept in ${folder}: ${messageOf(error)}; make room, or remove ${series.stem}*`);
+      series.stem = undefined;
+    }
+  };
+
+  const remove = async (series: Series, reason: string): Promise<void> => {
+    say(`the kept events in ${series.stem}* ${reason}, so all blocks are searched again`);
+    series.recent = undefined;
+    await onDisk(series, removeKept);
+  };
+
+  /** The wanted logs of all files, and the last file. */
+  const load = async (series: Series, isFound: (log: RpcLog) => boolean): Promise<{ found: RpcLog[]; last: Part }> => {
+    const found: RpcLog[] = [];
+    let last = firstPart();
+    while (series.stem !== undefined) {
+      const part = await readKept<Part>(`${series.stem}${last.toBlock + 1}`);
+      if (part === "damaged") {
+        await remove(series, "are damaged");
+        return { found: [], last: firstPart() };
+      }
+      if (part === undefined || part.beforeHash !== last.hash) break;
+      for (const log of part.logs) if (isFound(log)) found.push(log);
+      last = part;
+    }
+    return { found, last };
+  };
+
+  /** Searches up to a block, and saves as it goes. Returns the last part. */
+  const extend = async (series: Series, known: Part, toBlock: number, take: (log: RpcLog) => void): Promise<Part> => {
+    let part = known;
+    let [savedBlock, savedMs, tellsMs] = [part.toBlock, Date.now(), Date.now() + PROGRESS_MS.first];
+    const save = async () => {
+      if (part.toBlock > savedBlock) await onDisk(series, (stem) => writeKept(`${stem}${part.fromBlock}`, part));
+      [savedBlock, savedMs] = [part.toBlock, Date.now()];
+    };
+    try {
+      for await (const range of reader.scan(series.filter, BigInt(part.toBlock + 1), BigInt(toBlock))) {
+        if (part.byteCount > PART_BYTES) part = partAfter(part);
+        add(part, range);
+        range.logs.forEach(take);
+        if (part.byteCount > PART_BYTES || Date.now() - savedMs > SAVE_MS) await save();
+        if (Date.now() < tellsMs) continue;
+        tellsMs = Date.now() + PROGRESS_MS.later;
+        const percent = Math.floor((100 * (part.toBlock - startBlock)) / (toBlock - startBlock));
+        const sequel = series.stem === undefined ? "" : "; after an interruption it goes on from here";
+        say(`searching the chain's events: block ${part.toBlock} of ${toBlock} (${percent} %)${sequel}`);
+      }
+    } finally {
+      await save();
+    }
+    return part;
+  };
+
+  const nameSource = (series: Series, { toBlock }: Part): void => {
+    if (!keeping.namesSource || series.isNamed || series.isOwn) return;
+    series.isNamed = true;
+    say(
+      `the events of blocks ${startBlock} to ${toBlock} come from an earlier search at this node, kept in ${series.stem}*; to search them again, remove those files or set RACKBOND_EVENTS=off`,
+    );
+  };
+
+  /** The wanted logs of all but the new blocks, and the last block that they cover. */
+  const readOld = async (series: Series, request: LogRequest, toBlock: number) => {
+    const head = Number((await reader.header("latest")).number);
+    const isFound = (log: RpcLog) => Number(log.blockNumber) <= toBlock && isWanted(log, request);
+    let { found, last } = await load(series, isFound);
+    // A node that is so far behind cannot confirm the files, but it does not refute them either.
+    if (last.toBlock > head) return { found: [], toBlock: startBlock - 1 };
+    let { recent } = series;
+    const isCurrent = recent?.beforeHash === last.hash && Math.abs(head - recent.toBlock) < YOUNG_COUNT;
+    if (recent === undefined || !isCurrent || !(await isOnChain(recent).catch(() => false))) {
+      if (!(await isOnChain(last))) {
+        await remove(series, "end with a block that the chain does not have");
+        [found, last] = [[], firstPart()];
+      }
+      series.isOwn ||= last.hash === null;
+      nameSource(series, last);
+      const take = (log: RpcLog) => isFound(log) && found.push(log);
+      recent = partAfter(await extend(series, last, Math.min(toBlock, head - YOUNG_COUNT), take));
+      const end = BigInt(Math.min(toBlock, head - MOST_NEW_COUNT));
+      for await (const range of reader.scan(series.filter, BigInt(recent.fromBlock), end)) add(recent, range);
+      series.recent = recent;
+    }
+    return { found: found.concat(recent.logs.filter(isFound)), toBlock: recent.toBlock };
+  };
+
+  /** The last block of a search that is worth keeping. One that begins later is short, and must not start a long one. */
+  const lastBlockOf = async (request: LogRequest): Promise<number | undefined> => {
+    const { address, topics = [], fromBlock, toBlock = "latest" } = request;
+    const isPlain = (list: unknown) => !Array.isArray(list) || (list.length > 0 && list.length <= MAX_FILTER_COUNT);
+    if (address === undefined || ![address, ...topics].every(isPlain)) return undefined;
+    if (fromBlock !== "earliest" && !(Number(fromBlock) <= startBlock)) return undefined;
+    const last = Number(toBlock.startsWith("0x") ? toBlock : (await reader.header(toBlock)).number);
+    return last > startBlock + YOUNG_COUNT ? last : undefined;
+  };
+
+  return {
+    async read(request) {
+      const toBlock = await lastBlockOf(request);
+      if (toBlock === undefined) return await reader.read(request);
+      const series = await seriesOf(request);
+      const old = await series.queue.run(() => readOld(series, request, toBlock));
+      return old.found.concat(await reader.read({ ...request, fromBlock: toQuantity(old.toBlock + 1) }));
+    },
+    async discard(filter) {
+      const series = await seriesOf(filter);
+      return await series.queue.run(async () => {
+        if (series.isOwn || series.recent === undefined) return false;
+        await remove(series, "disagree with the contracts");
+        return true;
+      });
+    },
+  };
+}
+
+function partAfter({ toBlock, hash }: Pick<Part, "toBlock" | "hash">): Part {
+  return { fromBlock: toBlock + 1, beforeHash: hash, toBlock, hash, logs: [], byteCount: 0 };
+}
+
+function add(part: Part, { logs, last }: LogRange): void {
+  for (const log of logs) {
+    part.logs.push(log);
+    part.byteCount += log.data.length + BYTES_BESIDE_DATA;
+  }
+  [part.toBlock, part.hash] = [Number(last.number), last.hash];
+}
