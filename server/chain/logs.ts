@@ -241,7 +241,7 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
         if (!isBroken || end === next) throw error;
         // If one block fails too, the service is away, and this throws.
         if (++brokenCount > BROKEN_COUNT) await rangeOf(filter, next, next, witness);
-        return {} as RpcError;
+        return {};
       });
       if ("logs" in found) {
         size.taken(end - next + 1n);
@@ -265,7 +265,7 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
   };
 
   const readAt: LogReader["readAt"] = async (filter, blocks) => {
-    let isFalse = false;
+    let isFalse = false as boolean;
     const read = await atMost(BLOCKS_AT_ONCE, groupsOf(blocks, Number(size.count())), async (group) => {
       if (isFalse) return [];
       const [from, to] = [BigInt(group[0]!), BigInt(group.at(-1)!)];

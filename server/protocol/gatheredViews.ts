@@ -24,6 +24,8 @@ interface Waiting extends View {
 }
 
 const TOGETHER_COUNT = 50;
+/** A node that has failed at a group gets none for this time. It may take no state override, or may have been away. */
+const REST_MS = 600_000;
 /** Returns the gas that is left: mstore(0, gas) return(0, 32). */
 const GAUGE = { to: "0x00000000000000000000000000000000000f0ca6", data: "0x" };
 const OVERRIDES = { [GAUGE.to]: { code: "0x5a60005260206000f3" } };
@@ -31,16 +33,17 @@ const OVERRIDES = { [GAUGE.to]: { code: "0x5a60005260206000f3" } };
 /** An `eth_call` that gathers plain views. At a node that takes no state override, each is sent by itself. */
 export function gatheredViews(ethCall: EthCall, gathering: Gathering): EthCall {
   let waiting: Waiting[] = [];
-  let canGather = true;
+  let restsUntilMs = 0;
 
   const together = async (group: readonly Waiting[], block: string): Promise<(string | null)[]> => {
-    if (group.length < gathering.leastCount || !canGather) return [];
+    if (group.length < gathering.leastCount) return [];
     const calls = [GAUGE, ...group.map(({ call }) => call), GAUGE];
     const run = { block, isStatic: true, overrides: OVERRIDES };
     const results = (await runCalls(ethCall, calls, run).catch(() => undefined)) ?? [];
     // The calls share their gas, and a view that catches errors could answer wrongly for lack of it.
-    canGather = Number(results.at(-1)) > Number(results[0]) / 2;
-    return canGather ? results.slice(1) : [];
+    const isSound = Number(results.at(-1)) > Number(results[0]) / 2;
+    restsUntilMs = isSound ? 0 : Date.now() + REST_MS;
+    return isSound ? results.slice(1) : [];
   };
 
   const sendWaiting = () => {
@@ -59,7 +62,7 @@ export function gatheredViews(ethCall: EthCall, gathering: Gathering): EthCall {
 
   return async (params) => {
     const view = viewIn(params);
-    if (view === undefined || !canGather) return await ethCall(params);
+    if (view === undefined || Date.now() < restsUntilMs) return await ethCall(params);
     if (waiting.length === 0) gathering.soon(sendWaiting);
     const result = await new Promise<string | null>((settle) => waiting.push({ ...view, settle }));
     return result ?? (await ethCall(params));

@@ -12,8 +12,8 @@ export interface EventFilter {
 /** Sends `eth_getLogs` to the portal's `POST /v1/chain/reads`. It throws the portal's refusal, with its code and facts. */
 export type AskPortal = (search: EventFilter & { fromBlock: string; toBlock: string }) => Promise<readonly unknown[]>;
 
-/** A portal answers with up to 10,000 events at a time. The limit keeps a false one from making the questions endless. */
-const MAX_PART_COUNT = 500;
+/** A portal answers with up to 10,000 events at a time. These limits keep a false one from making the questions endless. */
+const MOST = { count: 1_000, ms: 120_000 };
 
 /** The blocks that a portal names for a filter, ascending and each once. Throws if it gives no such list. */
 export async function hintedBlocks(
@@ -23,8 +23,9 @@ export async function hintedBlocks(
 ): Promise<number[]> {
   const blocks = new Set<number>();
   let [from, to] = [fromBlock, toBlock];
+  const untilMs = Date.now() + MOST.ms;
   for (let count = 0; from <= toBlock; count++) {
-    if (count === 2 * MAX_PART_COUNT) throw new Error("its answer has too many parts");
+    if (count === MOST.count || Date.now() > untilMs) throw new Error("its answer has too many parts");
     try {
       for (const log of await ask({ address, topics, fromBlock: toQuantity(from), toBlock: toQuantity(to) })) {
         const block = Number((log as { blockNumber: string }).blockNumber);

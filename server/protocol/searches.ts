@@ -115,14 +115,14 @@ function decoding(find: typeof hintedLogs) {
 async function readHinted(provider: Provider, hints: Hints, filter: EventFilter, startBlock: number): Promise<Hinted> {
   const toBlock = (await provider.getBlockNumber()) - YOUNG_COUNT;
   if (toBlock < startBlock) return { logs: undefined, toBlock };
-  const blocks = await hintedBlocks(hints.portal, filter, [startBlock, toBlock]).catch((error: unknown) =>
-    hints.onUnused?.(error instanceof Error ? error.message : String(error)),
-  );
+  const blocks = await hintedBlocks(hints.portal, filter, [startBlock, toBlock]).catch((error: unknown) => {
+    hints.onUnused?.(error instanceof Error ? error.message : String(error));
+  });
   if (blocks === undefined) return { logs: undefined, toBlock };
   const found = await hints.readAt(filter, blocks);
   if (found === undefined) hints.onUnused?.("it names a block in which your node has no such event");
-  const network = await provider.getNetwork();
-  return { logs: found?.map((log) => (provider as AbstractProvider)._wrapLog(log as LogParams, network)), toBlock };
+  const [network, own] = [await provider.getNetwork(), provider as Provider & Pick<AbstractProvider, "_wrapLog">];
+  return { logs: found?.map((log) => own._wrapLog(log as LogParams, network)), toBlock };
 }
 
 /** The logs from a block to the newest one, which is then so young that any node still has its state. */

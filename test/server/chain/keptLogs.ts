@@ -1,0 +1,238 @@
+import { copyFileSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import type { Server } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+import { expect } from "chai";
+
+import { codeOf } from "../../../server/base/failure.ts";
+import { keepingOf, type Keeping } from "../../../server/chain/keeping.ts";
+import type { LogRequest } from "../../../server/chain/logs.ts";
+import { connectChain } from "../../../server/chain/provider.ts";
+import type { SwitchingProvider } from "../../../server/chain/rpc.ts";
+import { searchedLogs, type IsAll } from "../../../server/protocol/searches.ts";
+import { AUTHORITY, DAY, DEPLOYMENT, LOT, LongChain, REGISTRY, ROLE, TELEMETRY } from "./longChain.ts";
+
+const LOTS = { address: REGISTRY, topics: [LOT] };
+const ROLES = { address: AUTHORITY, topics: [ROLE] };
+const OLD_BLOCKS = [1_000, 400 * DAY, 1_500 * DAY];
+
+describe("the searches that are kept on the disk", () => {
+  let chain: LongChain;
+  let url: string;
+  let folder: string;
+  let said: string[];
+  const servers: Server[] = [];
+  const providers: SwitchingProvider[] = [];
+
+  const serve = async () => {
+    const served = await chain.serve();
+    servers.push(served.server);
+    return served.url;
+  };
+  /** Connects as a new program does. */
+  const start = async (changes: Partial<Keeping> = {}, at = url) => {
+    const keeping = { ...keepingOf(at, DEPLOYMENT, { say: (line) => said.push(line) })!, folder, ...changes };
+    const provider = await connectChain(at, DEPLOYMENT.chainId, { startBlock: DEPLOYMENT.startBlock, keeping });
+    providers.push(provider);
+    [chain.calls, said] = [[], []];
+    return async (filter = LOTS, isAll?: IsAll) =>
+      (await searchedLogs({ provider, deployment: DEPLOYMENT }, filter, isAll)).map(({ blockNumber }) => blockNumber);
+  };
+  const run = async (filter = LOTS, isAll?: IsAll) => await (await start())(filter, isAll);
+  const files = () => readdirSync(folder).map((name) => join(folder, name));
+  const firstSearched = () =>
+    Math.min(
+      ...chain.calls.map(({ method, params }) =>
+        method === "eth_getLogs" ? Number((params[0] as LogRequest).fromBlock ?? Infinity) : Infinity,
+      ),
+    );
+
+  beforeEach(async () => {
+    chain = new LongChain();
+    for (const block of OLD_BLOCKS) chain.add(block);
+    chain.add(2_000, AUTHORITY, ROLE);
+    [url, folder] = [await serve(), mkdtempSync(join(tmpdir(), "rackbond-events-"))];
+  });
+  afterEach(() => {
+    for (const provider of providers.splice(0)) provider.destroy();
+    for (const server of servers.splice(0)) server.close();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  it("read five years in a few ranges, and a day later only that day", async () => {
+    expect(await run()).to.deep.equal(OLD_BLOCKS);
+    expect(chain.calls.length).to.be.below(200);
+    const before = chain.head;
+    Object.assign(chain, { head: before + DAY, rangeLimit: 10_000 });
+    // One in each stretch: the old file's young end, the new file, the recent blocks and the new ones.
+    const later = [before - 9_999, before + 1, chain.head - 10_000, chain.head - 9_999, chain.head - 64, chain.head];
+    for (const block of later) chain.add(block);
+    expect(await run()).to.deep.equal([...OLD_BLOCKS, ...later]);
+    expect(firstSearched()).to.equal(before - 9_999);
+    expect(chain.calls.length).to.be.below(350);
+    expect(await run()).to.deep.equal([...OLD_BLOCKS, ...later]);
+  });
+
+  it("serve the other system contracts too, and a program's second search costs a few calls", async () => {
+    const search = await start();
+    await search();
+    chain.calls = [];
+    expect(await search(ROLES)).to.deep.equal([2_000]);
+    expect(chain.calls.length).to.be.below(10);
+    expect(files()).to.have.length(1);
+  });
+
+  it("keep another contract's events in files of their own", async () => {
+    chain.add(7 * DAY, TELEMETRY);
+    await run();
+    expect(readFileSync(files()[0]!, "utf8")).not.to.include(TELEMETRY);
+    for (let turn = 0; turn < 2; turn++)
+      expect(await run({ address: TELEMETRY, topics: [LOT] })).to.deep.equal([7 * DAY]);
+    expect(firstSearched()).to.be.above(1_825 * DAY);
+  });
+
+  it("go on after an interruption", async () => {
+    const stop = 300 * DAY;
+    chain.fault = ({ method, params }) =>
+      method === "eth_getLogs" &&
+      Number((params[0] as LogRequest).fromBlock) > stop && { error: { code: 4444, message: "pruned history" } };
+    expect(await run().catch(codeOf)).to.equal("Chain_NoHistory");
+    chain.fault = () => false;
+    expect(await run()).to.deep.equal(OLD_BLOCKS);
+    expect(firstSearched()).to.be.above(stop);
+  });
+
+  it("show the progress of a long search", async () => {
+    const { now } = Date;
+    let passedMs = 0;
+    chain.fault = () => ((passedMs += 100), false);
+    Date.now = () => now() + passedMs;
+    await run().finally(() => (Date.now = now));
+    expect(said[0]).to.match(/^searching the chain's events: block \d+ of 788822000 \(\d+ %\); after an interruption/);
+  });
+
+  it("are discarded after a re-org below their last block", async () => {
+    await run();
+    chain.forkBlock = 1_400 * DAY;
+    chain.events = chain.events.filter(({ block }) => block < chain.forkBlock);
+    chain.add(1_401 * DAY);
+    expect(await run()).to.deep.equal([1_000, 400 * DAY, 1_401 * DAY]);
+    expect(said.join()).to.include("end with a block that the chain does not have");
+  });
+
+  it("follow a re-org between two searches of one program", async () => {
+    for (const depth of [5_000, 30]) {
+      chain.forkBlock = Infinity;
+      const search = await start();
+      chain.add(chain.head - depth);
+      expect(await search()).to.deep.equal([...OLD_BLOCKS, chain.head - depth]);
+      chain.forkBlock = chain.head - depth;
+      chain.events = chain.events.filter(({ block }) => block < chain.forkBlock);
+      chain.add(chain.head - depth + 1);
+      expect(await search()).to.deep.equal([...OLD_BLOCKS, chain.head - depth + 1]);
+      chain.events.pop();
+    }
+  });
+
+  it("are discarded if they are damaged in any way", async () => {
+    const damages = [
+      () => "",
+      (text: string) => text.slice(0, -20),
+      (text: string) => text.replace(`"topics":["${LOT}"]`, `"topics":["${ROLE}"]`),
+    ];
+    await run();
+    for (const damage of damages) {
+      writeFileSync(files()[0]!, damage(readFileSync(files()[0]!, "utf8")));
+      expect(await run()).to.deep.equal(OLD_BLOCKS);
+      expect(said.join()).to.include("are damaged");
+    }
+  });
+
+  it("are not taken from another filter's or node's file", async () => {
+    await run({ address: TELEMETRY, topics: [LOT] });
+    const [foreign] = files();
+    await run();
+    copyFileSync(
+      foreign!,
+      files().find((file) => file !== foreign)!,
+    );
+    expect(await run()).to.deep.equal(OLD_BLOCKS);
+    await (
+      await start({}, await serve())
+    )();
+    expect(firstSearched()).to.equal(DEPLOYMENT.startBlock);
+  });
+
+  it("are discarded once if a counter disagrees with them", async () => {
+    await run();
+    chain.add(800 * DAY);
+    const hasFour: IsAll = (logs) => Promise.resolve(logs.length === 4);
+    expect(await run(LOTS, hasFour)).to.have.length(4);
+    expect(said.join()).to.include("disagree with the contracts");
+    const search = await start();
+    for (let turn = 0; turn < 2; turn++) expect(await search(LOTS, () => Promise.resolve(false))).to.have.length(4);
+    expect(said).to.have.length(1);
+  });
+
+  it("outlast a difference that a second look does not confirm, and a node that is far behind", async () => {
+    await run();
+    let count = 0;
+    await run(LOTS, () => Promise.resolve(++count > 1));
+    chain.head = 1_000 * DAY;
+    expect(await run()).to.deep.equal([1_000, 400 * DAY]);
+    chain.head = 1_826 * DAY;
+    expect(await run()).to.deep.equal(OLD_BLOCKS);
+    expect(firstSearched()).to.be.above(1_825 * DAY);
+  });
+
+  it("give programs that run at once the whole result, also if it needs several files", async () => {
+    const blocks = Array.from({ length: 12 }, (_, place) => 2 ** (place + 17));
+    for (const block of blocks) chain.add(block, REGISTRY, LOT, `0x${"ab".repeat(800_000)}`);
+    const all = [...OLD_BLOCKS, ...blocks].sort((a, b) => a - b);
+    const searches = [await start(), await start(), await start()];
+    expect(await Promise.all(searches.map((search) => search()))).to.deep.equal([all, all, all]);
+    expect(files().length).to.be.above(2);
+    expect(await run()).to.deep.equal(all);
+    expect(firstSearched()).to.be.above(1_825 * DAY);
+  });
+
+  it("take no file that does not continue the one before it", async () => {
+    chain.add(5_000, REGISTRY, LOT, `0x${"ab".repeat(3_000_000)}`);
+    await run();
+    const [first, second] = files().sort((a, b) => a.length - b.length);
+    const replaced = readFileSync(first!);
+    chain.forkBlock = 4_000;
+    chain.events = chain.events.map((event) => (event.block === 5_000 ? { ...event, block: 5_001 } : event));
+    await run();
+    writeFileSync(first!, replaced);
+    expect(files()).to.include(second);
+    expect(await run()).to.deep.equal([1_000, 5_001, 400 * DAY, 1_500 * DAY]);
+  });
+
+  it("are not needed: without a folder that can be written, all blocks are searched", async () => {
+    writeFileSync(join(folder, "file"), "");
+    expect(await (await start({ folder: join(folder, "file", "events") }))()).to.deep.equal(OLD_BLOCKS);
+    expect(said.join()).to.include("cannot be written");
+    expect(await (await start({ folder: undefined }))()).to.deep.equal(OLD_BLOCKS);
+    expect([said, files().length]).to.deep.equal([[], 1]);
+  });
+
+  it("are named by an examination that uses them", async () => {
+    await (
+      await start({ namesSource: true })
+    )();
+    expect(said).to.deep.equal([]);
+    await (
+      await start({ namesSource: true })
+    )();
+    expect(said.join()).to.include("blocks 1000 to 788822000").and.include(folder).and.include("RACKBOND_EVENTS=off");
+  });
+
+  it("are not made for a search that begins later, or for a local chain", async () => {
+    await start();
+    await providers.at(-1)!.getLogs({ ...LOTS, fromBlock: 1_800 * DAY });
+    expect(files()).to.deep.equal([]);
+    expect(keepingOf(url, { ...DEPLOYMENT, chainId: 31_337 })).to.equal(undefined);
+  });
+});
