@@ -18,9 +18,11 @@ import { replaceFileSync } from "../base/disk.ts";
 import { messageOf } from "../base/failure.ts";
 import { takeLock } from "../base/lock.ts";
 import { isLocalChain } from "../chain/pace.ts";
+import { readAfter, readLastSent, type LastSentRecord } from "./lastSent.ts";
 
 // Lists the state files in which one account has unfinished work on one chain, so that a command finds them from any
-// working folder. The index lies in the home folder, or in the temporary folder if that cannot be written.
+// working folder. The index lies in the home folder, or in the temporary folder if that cannot be written. It also has
+// the account's last transaction.
 
 /** The state files of verbs and those of deployments have different formats. */
 type Kind = "verb" | "deployment";
@@ -38,16 +40,14 @@ export interface AccountIndex {
   lock(): () => void;
   /** Lists a state file. Does nothing unless this command has the lock. */
   add(kind: Kind, stateFile: string): Entry | undefined;
+  /** It needs no lock. A local chain has none, because its one node is never late. */
+  readonly lastSent: LastSentRecord | undefined;
 }
 
-/** Finds the index of an account. Nothing is written before `lock` is called. */
+/** Finds the index of an account. Nothing is written before it is locked, or a transaction is settled. */
 export async function accountIndex(provider: JsonRpcProvider, chainId: number, account: string): Promise<AccountIndex> {
-  // Many local chains have the same id, and a fork has that of a public chain. Their transactions must be kept apart.
-  const instance = await instanceOf(provider);
-  const origin = instance ?? (isLocalChain(chainId) ? (await provider.getBlock(0))?.hash : undefined);
-  const name = `${chainId}-${origin ? `${shortHash(origin)}-` : ""}${account}`;
-  // The index of a development node is of no use once that node has ended.
-  const places = instance === undefined ? [homeFolder, temporaryFolder] : [temporaryFolder];
+  const { prefix, places } = await locateIndex(provider, chainId);
+  const name = `${prefix}${account}`;
   let lockedFolder: string | undefined;
   const entryIn = (file: string): Entry => ({
     stateFile: readFileSync(file, "utf8"),
@@ -78,6 +78,52 @@ export async function accountIndex(provider: JsonRpcProvider, chainId: number, a
       const file = join(lockedFolder, `${name}-${shortHash(path)}.${kind}`);
       if (!existsSync(file)) replaceFileSync(file, path);
       return entryIn(file);
+    },
+    lastSent: isLocalChain(chainId) ? undefined : lastSentRecord(places, name),
+  };
+}
+
+/**
+ * Lets a command see what this user's commands have just sent, with any key. Call it before the first read. It asks the
+ * node nothing unless there is such a transaction.
+ */
+export async function catchUp(provider: JsonRpcProvider, chainId: number): Promise<void> {
+  if (isLocalChain(chainId) || lastSentIn([homeFolder, temporaryFolder], `${chainId}-`) === undefined) return;
+  const { prefix, places } = await locateIndex(provider, chainId);
+  const sent = lastSentIn(places, `${prefix}0x`);
+  if (sent === undefined) return;
+  readAfter(provider, sent);
+  // This moves the reads on to the head, so that they include what others have sent since.
+  await provider.getBlockNumber();
+}
+
+/** The folders of a chain's index, and how the names of its files begin. */
+async function locateIndex(provider: JsonRpcProvider, chainId: number) {
+  // Many local chains have the same id, and a fork has that of a public chain. Their transactions must be kept apart.
+  const instance = await instanceOf(provider);
+  const origin = instance ?? (isLocalChain(chainId) ? (await provider.getBlock(0))?.hash : undefined);
+  // The index of a development node is of no use once that node has ended.
+  const places = instance === undefined ? [homeFolder, temporaryFolder] : [temporaryFolder];
+  return { prefix: `${chainId}-${origin ? `${shortHash(origin)}-` : ""}`, places };
+}
+
+function lastSentIn(places: readonly Place[], prefix: string) {
+  const files = places.flatMap(filesIn);
+  return readLastSent(files.filter((file) => basename(file).startsWith(prefix) && file.endsWith(".last")));
+}
+
+function lastSentRecord(places: readonly Place[], name: string): LastSentRecord {
+  return {
+    read: () => lastSentIn(places, name),
+    keep(sent) {
+      for (const place of places) {
+        try {
+          mkdirSync(place(), { recursive: true, mode: 0o700 });
+          return replaceFileSync(join(place(), `${name}.last`), JSON.stringify(sent));
+        } catch {
+          // A command that has paid must not fail here.
+        }
+      }
     },
   };
 }

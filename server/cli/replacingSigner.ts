@@ -1,17 +1,27 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { Provider, TransactionLike, TransactionRequest, TransactionResponse } from "ethers";
+import type {
+  BlockTag,
+  Provider,
+  TransactionLike,
+  TransactionReceipt,
+  TransactionRequest,
+  TransactionResponse,
+} from "ethers";
 
 import { Failure } from "../base/failure.ts";
 import { SETTINGS } from "../base/settings.ts";
 import { priceCapOf, type FeeRules } from "../chain/fees.ts";
 import { GasSigner } from "../keys/gasSigner.ts";
 import type { KeySigner } from "../keys/key.ts";
+import { isLocalChain } from "../protocol/localChain.ts";
 import { nodeErrorOf } from "../protocol/nodeError.ts";
+import { isRecent, readAfter, type LastSent, type LastSentRecord } from "./lastSent.ts";
 
 /** A command that shares the key gets the time to raise its own fees this often. */
 const BUMP_COUNT = 3;
 const POLL_MS = 2_000;
+const LATE_POLL_MS = 500;
 
 /**
  * The signer of a program that stores no transactions, and reads from the chain what is still to do. If the key has a
@@ -23,10 +33,32 @@ export class ReplacingSigner extends GasSigner {
   #pooled = { nonce: -1, sinceMs: 0 };
   /** The newest block at the last replacement. Higher fees do not help while the node or the chain stands still. */
   #outbidBlock = -1;
+  /** The last transaction that a node took, unless the chain is local. */
+  #sent: LastSent | undefined;
+  readonly #record: LastSentRecord | undefined;
 
-  constructor(key: KeySigner, provider: Provider, rules: FeeRules) {
+  /** A command gives the `record` of the account's last transaction. A service remembers its own. */
+  constructor(key: KeySigner, provider: Provider, rules: FeeRules, record?: LastSentRecord) {
     super(key, provider, rules.maxFeePerGasWei, rules.maxFeeWei);
     this.#rules = rules;
+    this.#record = record;
+  }
+
+  /** Waits for a while until the node counts the last transaction. A higher nonce would leave a gap if that was dropped. */
+  override async getNonce(blockTag?: BlockTag): Promise<number> {
+    const last = blockTag === "pending" ? (this.#sent ?? this.#record?.read()) : undefined;
+    for (;;) {
+      const nonce = await super.getNonce(blockTag);
+      if (last === undefined || nonce > last.nonce || !isRecent(last)) return nonce;
+      await sleep(LATE_POLL_MS);
+    }
+  }
+
+  /** Lets this command and the next see the last transaction. A service repeats a refused call in a later turn instead. */
+  noteMined({ blockNumber, hash }: TransactionReceipt): void {
+    const sent = { nonce: this.#pooled.nonce, blockNumber, atMs: Date.now() };
+    readAfter(this.provider!, sent, hash);
+    this.#record?.keep(sent);
   }
 
   override async sendTransaction(request: TransactionRequest): Promise<TransactionResponse> {
@@ -36,6 +68,7 @@ export class ReplacingSigner extends GasSigner {
         ? await super.sendTransaction(request)
         : await this.#outbid(await this.populateTransaction({ ...request, nonce }));
     this.#pooled = { nonce: sent.nonce, sinceMs: Date.now() };
+    if (!isLocalChain(Number(sent.chainId))) this.#sent = { nonce: sent.nonce, atMs: Date.now() };
     return sent;
   }
 
