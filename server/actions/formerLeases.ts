@@ -1,16 +1,17 @@
 import { answerOr, type Contracts } from "../protocol/contracts.ts";
 import { formerLeaseWords, type FormerLease } from "../protocol/financing/formerLeases.ts";
 import type { Listing } from "../protocol/financing/listing.ts";
-import { eventsIn } from "../protocol/history.ts";
+import { scanEvents } from "../protocol/history.ts";
+import { idsUpTo, readInPages } from "../protocol/pages.ts";
 import type { Facility } from "../schemas/api.ts";
 import type { Text } from "./figures.ts";
-import { MOST_RANGES, plantedLeasesOf, plantingWarnings, type PlantingSource } from "./plantedLeases.ts";
+import { PATIENCE_MS, plantedLeasesOf, plantingWarnings, type PlantingSource } from "./plantedLeases.ts";
 
 // Finds former leases for a preview. Only a lease in default can be followed by another before its last invoice.
 
 /** Up to this many leases are all read, which works on any node. Among more, events name those in default. */
-const FEW_COUNT = 30;
-/** Anybody can open leases and default on them, so no more than these are read. */
+const FEW_COUNT = 1_000;
+/** Anybody can open leases and default on them, so no more than these are read of those that events name. */
 const MOST_COUNT = 200;
 
 const NOT_CHECKED = {
@@ -79,17 +80,17 @@ async function defaultedLeases(source: PlantingSource, lastId: number, asset: st
     if (!status.isInDefault || terms.asset.toLowerCase() !== asset.toLowerCase()) return [];
     return [{ leaseId, lotId: terms.lotId, isOpen: status.settledCount < status.endCount, status }];
   };
-  return (await Promise.all(leaseIds.map(read))).flat();
+  return (await readInPages(leaseIds, read)).flat();
 }
 
 async function candidateIds({ contracts: { leases }, deployment, provider }: PlantingSource, lastId: number) {
-  if (lastId <= FEW_COUNT) return Array.from({ length: lastId }, (_, index) => BigInt(index + 1));
-  const read = async (from: number, to: number) => [await leases.queryFilter(leases.filters.Defaulted(), from, to)];
+  if (lastId <= FEW_COUNT) return idsUpTo(lastId);
+  const read = (from: number, to: number) => leases.queryFilter(leases.filters.Defaulted(), from, to);
+  const blocks = [deployment?.startBlock ?? 0, await provider.getBlockNumber()] as const;
   const leaseIds: bigint[] = [];
-  let rangeCount = 0;
-  for await (const events of eventsIn([deployment?.startBlock ?? 0, await provider.getBlockNumber()], read)) {
-    for (const { args } of events) if (args.leaseId <= lastId) leaseIds.push(args.leaseId);
-    if (++rangeCount > MOST_RANGES || leaseIds.length > MOST_COUNT) return null;
+  for await (const { args } of scanEvents(blocks, read, PATIENCE_MS)) {
+    if (args.leaseId <= lastId) leaseIds.push(args.leaseId);
+    if (leaseIds.length > MOST_COUNT) return null;
   }
   return leaseIds;
 }

@@ -1,6 +1,6 @@
 import { lacksAssignmentRecord } from "../older/marks.ts";
 import { CAUTION_WORDS } from "../protocol/financing/cautions.ts";
-import { eventsIn } from "../protocol/history.ts";
+import { scanEvents } from "../protocol/history.ts";
 import type { Facility } from "../schemas/api.ts";
 import type { ActionContext } from "./action.ts";
 import type { Text } from "./figures.ts";
@@ -11,7 +11,7 @@ export type PlantingSource = Pick<ActionContext, "contracts" | "provider" | "api
   Partial<Pick<ActionContext, "deployment">>;
 
 /** Some nodes give the events of only a few blocks at a time, and a whole search would then take days. */
-export const MOST_RANGES = 200;
+export const PATIENCE_MS = 15_000;
 
 const NOT_CHECKED = {
   en: "It is not known whether a lease was assigned to this facility before its creation, because the node did not give all earlier events. On these older contracts, such a lease can hold off enforcement. Look at the facility in a portal of version 0.6.0 or later, or use another node.",
@@ -34,20 +34,19 @@ export function plantingWarnings(leaseIds: readonly string[] | null): Text[] {
 
 async function searched({ contracts, deployment, provider }: PlantingSource, facility: string) {
   const { facilities, leases } = contracts;
-  const read = (from: number, to: number) =>
-    Promise.all([
+  const read = async (from: number, to: number) => [
+    await Promise.all([
       leases.queryFilter(leases.filters.Assigned(undefined, undefined, facility), from, to),
       facilities.queryFilter(facilities.filters.FacilityCreated(facility), from, to),
-    ]);
+    ]),
+  ];
   const blocks = [deployment?.startBlock ?? 0, await provider.getBlockNumber()] as const;
   const leaseIds: string[] = [];
-  let rangeCount = 0;
-  for await (const [assigned, [created]] of eventsIn(blocks, async (from, to) => [await read(from, to)])) {
+  for await (const [assigned, [created]] of scanEvents(blocks, read, PATIENCE_MS)) {
     for (const { blockNumber, index, args } of assigned)
       if (created === undefined || (blockNumber - created.blockNumber || index - created.index) < 0)
         leaseIds.push(String(args.leaseId));
     if (created !== undefined) return leaseIds;
-    if (++rangeCount === MOST_RANGES) break;
   }
   return null;
 }

@@ -2,19 +2,18 @@ import type { Block, JsonRpcApiProvider } from "ethers";
 
 import { Registry__factory } from "../../types/factories/registry/Registry__factory.ts";
 import { Telemetry__factory } from "../../types/factories/telemetry/Telemetry__factory.ts";
-import type { Registry } from "../../types/registry/Registry.ts";
 import type { SubmittedEvent, Telemetry } from "../../types/telemetry/Telemetry.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { utcText } from "../protocol/calendar.ts";
-import { answerOr } from "../protocol/contracts.ts";
-import { MissingHistory, eventsIn, firstBlockSince, missingHistoryIn } from "../protocol/history.ts";
+import { MissingHistory, firstBlockSince, missingHistoryIn, scanEvents } from "../protocol/history.ts";
 import { demand } from "../protocol/refusal.ts";
-import { nodeKeyHash } from "../protocol/telemetry/identity.ts";
+import { hintedEvents, searchedEvents } from "../protocol/searches.ts";
 import { identified, type NamedDevice } from "../protocol/telemetry/identityTree.ts";
 import { readingDomain } from "../protocol/telemetry/reading.ts";
 import { reportCall, reportFrom } from "../protocol/telemetry/report.ts";
 import type { DeviceProof } from "../protocol/telemetry/proof.ts";
 import { epochEndAt } from "../protocol/units.ts";
+import { nodeKeyHashes, nodeKeys, rootHistory, type NodeKeys, type RegistryChain } from "./lotRecord.ts";
 import type { ProofOrigin } from "./proofFile.ts";
 import type { ProofEvidence } from "./proofSteps.ts";
 
@@ -28,12 +27,10 @@ export type SearchOrigin = ProofOrigin & { readonly startBlock?: number | undefi
 /** What a proof says about its report. The proof of a report without leaves names no epoch. */
 type NamedReport = Pick<DeviceProof, "reportHash" | "transactionHash"> & { readonly epoch?: string | undefined };
 type FiledReport = Pick<ProofEvidence, "standing" | "report"> & { readonly blockNumber: number };
-type NodeKeys = Map<bigint, { x: Hex; y: Hex }>;
 
-interface Chain {
+interface Chain extends RegistryChain {
   readonly provider: JsonRpcApiProvider;
   readonly telemetry: Telemetry;
-  readonly registry: Registry;
   readonly head: Block;
   /** The blocks that can have events of the contracts. */
   readonly blocks: readonly [number, number];
@@ -67,8 +64,7 @@ export async function chainEvidence(
   const root = await rootBefore(chain, BigInt(leaf.lotId), blockNumber).catch(noteMissing);
   const named = root && (await boardsUnder(root).catch(() => undefined));
   const nodeIds = named?.map(({ nodeId }) => nodeId);
-  const lotKeys = nodeIds && (await keysOn(chain, nodeIds).catch(noteMissing));
-  const hashes = lotKeys && new Map([...lotKeys].map(([nodeId, { x, y }]) => [nodeId, nodeKeyHash(x, y)]));
+  const hashes = nodeIds && (await nodeKeyHashes(chain, nodeIds, await present(chain)).catch(noteMissing));
   const devices = named && hashes && identified(named, hashes);
   return {
     ...evidence,
@@ -101,7 +97,14 @@ async function openChain(provider: JsonRpcApiProvider, origin: SearchOrigin): Pr
   const telemetry = Telemetry__factory.connect(origin.telemetry, provider);
   const registry = Registry__factory.connect(origin.registry, provider);
   const startBlock = origin.startBlock ?? (await earliestBlock(provider));
-  return { provider, telemetry, registry, head, blocks: [startBlock, head.number] };
+  return {
+    provider,
+    deployment: { startBlock },
+    contracts: { registry },
+    telemetry,
+    head,
+    blocks: [startBlock, head.number],
+  };
 }
 
 /** The oldest block that the node keeps. Geth refuses a search that begins before it. */
@@ -119,15 +122,13 @@ async function present({ provider, head }: Chain): Promise<{ blockTag: number }>
 }
 
 async function reportOn(chain: Chain, named: NamedReport): Promise<FiledReport> {
-  const { provider, telemetry, head, blocks } = chain;
+  const { telemetry, head } = chain;
   const epoch = named.epoch === undefined ? undefined : BigInt(named.epoch);
   const none = { standing: null, blockNumber: head.number };
   // The contract takes no report before its first epoch, and a skipped epoch has none.
   if (epoch !== undefined && (await hasNoReport(chain, epoch))) return none;
-  // An hour is filed soon after its end, so the search begins there.
-  const first = epoch === undefined ? blocks[0] : await firstBlockSince(provider, Number(epochEndAt(epoch)), blocks);
-  const filter = telemetry.filters.Submitted(epoch, epoch === undefined ? named.reportHash : undefined);
-  for await (const event of eventsIn([first, head.number], (from, to) => telemetry.queryFilter(filter, from, to))) {
+  const events = epoch === undefined ? await filingsOfReport(chain, named) : await filingsOfEpoch(chain, epoch);
+  for await (const event of events) {
     const filed = await standingOf(chain, event);
     if (event.args.reportHash === named.reportHash && event.transactionHash === named.transactionHash) return filed;
     // The hour has another report, or another transaction filed this one.
@@ -137,6 +138,21 @@ async function reportOn(chain: Chain, named: NamedReport): Promise<FiledReport> 
     throw new MissingHistory(`it does not give the event that filed epoch ${epoch}`);
   if (await isRuledOut(chain, epoch)) return none;
   throw new MissingHistory(`it has no such report up to its newest block, of ${utcText(BigInt(head.timestamp))}`);
+}
+
+/** An hour is filed soon after its end, so the search begins there. */
+async function filingsOfEpoch({ provider, telemetry, head, blocks }: Chain, epoch: bigint) {
+  const first = await firstBlockSince(provider, Number(epochEndAt(epoch)), blocks);
+  const filter = telemetry.filters.Submitted(epoch);
+  return scanEvents([first, head.number], (from, to) => telemetry.queryFilter(filter, from, to));
+}
+
+/** Hints can lead to the named transaction, but only the node can show that there is none. */
+async function filingsOfReport(chain: Chain, { reportHash, transactionHash }: NamedReport) {
+  const filter = chain.telemetry.filters.Submitted(undefined, reportHash);
+  const hinted = await hintedEvents(chain, chain.telemetry, filter);
+  const isNamed = hinted.some((event) => event.transactionHash === transactionHash);
+  return isNamed ? hinted : await searchedEvents(chain, chain.telemetry, filter);
 }
 
 async function hasNoReport({ telemetry, head }: Chain, epoch: bigint): Promise<boolean> {
@@ -151,7 +167,7 @@ async function isRuledOut({ telemetry, head, blocks }: Chain, epoch: bigint | un
   // The report of a past hour may be in the very next block.
   if (epoch !== undefined) return epochEndAt(epoch) > nowAt + CURRENT_SEC;
   // A node that has the contract's first event has pruned none.
-  const opened = await eventsIn(blocks, (from, to) =>
+  const opened = await scanEvents(blocks, (from, to) =>
     telemetry.queryFilter(telemetry.filters.Opened(), from, to),
   ).next();
   return opened.done !== true;
@@ -170,38 +186,14 @@ async function standingOf(chain: Chain, { args, blockNumber }: SubmittedEvent.Lo
   return { standing: isFiled ? (isOver ? "Final" : "Submitted") : null, report, blockNumber };
 }
 
-/** The keys of those of these nodes that are registered, or of all. Their ids count from 1 without gaps. */
 async function keysOn(chain: Chain, nodeIds?: readonly bigint[]): Promise<NodeKeys> {
-  const { registry, blocks } = chain;
-  const at = await present(chain);
-  const nodeCount = await registry.nodeCount(at);
-  const wanted = nodeIds && new Set(nodeIds.filter((nodeId) => nodeId >= 1n && nodeId <= nodeCount));
-  const wantedCount = wanted?.size ?? Number(nodeCount);
-  const keys: NodeKeys = new Map();
-  if (wantedCount === 0) return keys;
-  const filter = registry.filters.NodeRegistered(wanted?.size === 1 ? [...wanted][0] : undefined);
-  const events = eventsIn([blocks[0], at.blockTag], (from, to) => registry.queryFilter(filter, from, to));
-  for await (const { args } of events) {
-    if (wanted?.has(args.nodeId) ?? true) keys.set(args.nodeId, { x: args.publicX as Hex, y: args.publicY as Hex });
-    if (keys.size === wantedCount) return keys;
-  }
-  throw new MissingHistory("it does not give the events that registered the hosts' keys");
+  return await nodeKeys(chain, nodeIds, await present(chain));
 }
 
 /** The identity root that a lot had at a block; undefined if there is no such lot. */
 async function rootBefore(chain: Chain, lotId: bigint, block: number): Promise<Hex | undefined> {
-  const { registry, blocks } = chain;
   const at = await present(chain);
-  if (lotId < 1n || lotId > (await registry.lotCount(at))) return undefined;
-  // A lot that never changed needs no search. Older registries do not count changes.
-  if ((await answerOr(registry.changeCount(lotId, at), undefined)) === 0n)
-    return (await registry.lot(lotId, at)).identityRoot as Hex;
-  const { LotRegistered, DevicesSwapped } = registry.filters;
-  const first = await eventsIn(blocks, (from, to) => registry.queryFilter(LotRegistered(lotId), from, to)).next();
-  if (first.done === true) throw new MissingHistory(`it does not give the event that registered lot ${lotId}`);
-  const { blockNumber, args } = first.value;
-  let root = args.lot.identityRoot;
-  const swaps = eventsIn([blockNumber, block], (from, to) => registry.queryFilter(DevicesSwapped(lotId), from, to));
-  for await (const swap of swaps) root = swap.args.identityRoot;
-  return root as Hex;
+  if (lotId < 1n || lotId > (await chain.contracts.registry.lotCount(at))) return undefined;
+  const { first, swaps } = await rootHistory(chain, lotId, at);
+  return swaps.findLast(({ blockNumber }) => blockNumber <= block)?.root ?? first;
 }

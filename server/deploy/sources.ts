@@ -6,6 +6,7 @@ import { AbiCoder, Interface, getAddress, type InterfaceAbi, type JsonRpcProvide
 import { Failure, messageOf } from "../base/failure.ts";
 import { contractsAt } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
+import { scanEvents } from "../protocol/history.ts";
 import type { Comparison } from "./compare.ts";
 
 // Finds in the build what an explorer needs to compile each deployed contract again.
@@ -45,8 +46,6 @@ interface Artifact {
 }
 
 const ARTIFACTS = join(import.meta.dirname, "../../artifacts");
-/** The number of blocks in each request when searching for a deployment's first event. */
-const WINDOW_COUNT = 200;
 const CODER = AbiCoder.defaultAbiCoder();
 /** The contracts that a constructor creates: their arguments, from those of that constructor. */
 const CREATED: Readonly<Record<string, (given: Result) => unknown[]>> = {
@@ -100,12 +99,8 @@ function createdOf(
 /** The argument of the access manager's constructor, which only its first event records. */
 async function deployerOf(provider: JsonRpcProvider, { addresses, startBlock }: Deployment): Promise<string> {
   const { authority } = contractsAt(addresses, provider);
-  const lastBlock = await provider.getBlockNumber();
-  for (let from = startBlock; from <= lastBlock; from += WINDOW_COUNT) {
-    const to = Math.min(from + WINDOW_COUNT - 1, lastBlock);
-    const [first] = await authority.queryFilter(authority.filters.RoleGranted(), from, to);
-    if (first !== undefined) return first.args.account;
-  }
+  const read = (from: number, to: number) => authority.queryFilter(authority.filters.RoleGranted(), from, to);
+  for await (const { args } of scanEvents([startBlock, await provider.getBlockNumber()], read)) return args.account;
   throw new Failure("Deploy_NoEvents", "the chain node lacks the first events of the deployment; name another node");
 }
 

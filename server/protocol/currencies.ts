@@ -3,7 +3,7 @@ import { ZeroAddress, getAddress, getBytes, isAddress, type Provider } from "eth
 import { contractsAt, type Contracts } from "./contracts.ts";
 import type { PublicDeployment } from "./deployment.ts";
 import { Refusal } from "./refusal.ts";
-import { eventsBetween } from "./systemEvents.ts";
+import { allEvents } from "./systemEvents.ts";
 import { RAY } from "./units.ts";
 
 // The tokens that facilities may use. Lots' costs, bonds, compute and power are in the settlement token, a dollar.
@@ -53,9 +53,8 @@ export async function listedTokens(provider: Provider, deployment: Place): Promi
   const { addresses } = deployment;
   if (addresses.currencies === undefined)
     return [(await listingOf(contractsAt(addresses, provider), deployment, addresses.asset))!];
-  const blocks = [deployment.startBlock, await provider.getBlockNumber()] as const;
   const listed = new Map<string, ListedToken>();
-  for (const { name, args } of await eventsBetween(provider, deployment, ["currencies"], blocks, ["CurrencyListed"]))
+  for (const { name, args } of await allEvents(provider, deployment, "currencies", ["CurrencyListed"]))
     if (name === "CurrencyListed")
       listed.set(args.token, { token: args.token, code: codeText(args.code), decimalCount: Number(args.decimalCount) });
   return [...listed.values()];

@@ -64,29 +64,23 @@ export async function transactionAt(
 const FIRST_COUNT = 64;
 
 /**
- * The events of some blocks, the oldest first, for a caller that stops at the one it needs. The ranges double until the
- * node refuses one: some services return the events of only ten blocks at a time.
+ * The events of some blocks, the oldest first, for a caller that stops at the one it needs. The ranges double, and the
+ * provider divides them as its node demands. No range is begun after `patienceMs`.
  */
-export async function* eventsIn<Event>(
+export async function* scanEvents<Event>(
   [fromBlock, toBlock]: readonly [number, number],
   read: (from: number, to: number) => Promise<readonly Event[]>,
+  patienceMs = Infinity,
 ): AsyncGenerator<Event> {
-  for (let [from, count, mostCount] = [fromBlock, FIRST_COUNT, Infinity]; from <= toBlock;) {
-    const to = Math.min(from + count - 1, toBlock);
-    try {
-      yield* await read(from, to);
-      [from, count] = [to + 1, Math.min(2 * count, mostCount)];
-    } catch (error) {
-      // A wallet may report its service's refusal as an internal error.
-      const kind = nodeErrorOf(error)?.kind;
-      if (to === from || (kind !== "rejected" && kind !== "failed")) throw error;
-      count = mostCount = Math.floor((to - from + 1) / 2);
-    }
+  const untilMs = performance.now() + patienceMs;
+  for (let [from, count] = [fromBlock, FIRST_COUNT]; from <= toBlock; from += count, count *= 2) {
+    if (performance.now() > untilMs) throw new MissingHistory("it gives the events of too few blocks at a time");
+    yield* await read(from, Math.min(from + count - 1, toBlock));
   }
 }
 
 /** The time of a block. A pruned block is older than any time, and one that the node does not know has none. */
-export async function blockTimeOf(provider: Provider, number: number): Promise<number | undefined> {
+async function blockTimeOf(provider: Provider, number: number): Promise<number | undefined> {
   try {
     return (await provider.getBlock(number))?.timestamp;
   } catch (error) {

@@ -1,9 +1,10 @@
-import type { Interface, Log, Provider } from "ethers";
+import type { EventFragment, Interface, Log, Provider } from "ethers";
 
 import { openBook, type Book } from "./compute/book.ts";
-import { INTERFACES } from "./contracts.ts";
+import { INTERFACES, answerOr, contractsAt } from "./contracts.ts";
 import type { PublicDeployment } from "./deployment.ts";
 import { plainEvent, type PlainEvent } from "./plainEvent.ts";
+import { searchedLogs, type IsAll } from "./searches.ts";
 import { deployedContracts, type SystemContract } from "./systemContracts.ts";
 
 // Reads the events of some contracts for a program that has no store.
@@ -37,26 +38,65 @@ export async function eventsBetween<Name extends SystemContract>(
   [fromBlock, toBlock]: readonly [number, number],
   eventNames?: readonly string[],
 ): Promise<(PlainEvent<Name> & Position)[]> {
+  const { filter, decode } = selectEvents(addresses, names, eventNames);
+  if (filter.address.length === 0 || fromBlock > toBlock) return [];
+  return await decode(await provider.getLogs({ ...filter, fromBlock, toBlock }));
+}
+
+/** The same for one contract since the deployment, by a search that takes no hints. `isAll` is that of `searchedLogs`. */
+export async function allEvents<Name extends SystemContract>(
+  provider: Provider,
+  deployment: Place,
+  name: Name,
+  eventNames?: readonly string[],
+  isAll?: IsAll,
+): Promise<(PlainEvent<Name> & Position)[]> {
+  const { filter, decode } = selectEvents(deployment.addresses, [name], eventNames);
+  const [address] = filter.address;
+  if (address === undefined) return [];
+  return await decode(await searchedLogs({ provider, deployment }, { address, topics: filter.topics ?? [] }, isAll));
+}
+
+/** The filter for some events of some contracts, and the function that decodes its logs. */
+export function selectEvents<Name extends SystemContract>(
+  addresses: Place["addresses"],
+  names: readonly Name[],
+  eventNames: readonly string[] | undefined,
+) {
   const watched = new Map<string, Name>();
   for (const [name, address] of deployedContracts(addresses))
     if (names.includes(name as Name)) watched.set(address.toLowerCase(), name as Name);
-  if (watched.size === 0 || fromBlock > toBlock) return [];
   const abis = names.map((name): Pick<Interface, "getEvent"> => INTERFACES[name]);
   const topics = eventNames?.flatMap((event) => abis.flatMap((abi) => abi.getEvent(event)?.topicHash ?? []));
-  const filter = { address: [...watched.keys()], fromBlock, toBlock };
-  const logs = await provider.getLogs(topics === undefined ? filter : { ...filter, topics: [topics] });
-  const events: (PlainEvent<Name> & Position)[] = [];
-  await forEachYielding(logs, (log) => {
-    const event = plainEvent(watched.get(log.address.toLowerCase())!, log);
-    if (event !== undefined) events.push({ ...event, blockNumber: log.blockNumber, index: log.index });
-  });
-  return events;
+  const address = [...watched.keys()];
+  const decode = async (logs: readonly Log[]) => {
+    const events: (PlainEvent<Name> & Position)[] = [];
+    await forEachYielding(logs, (log) => {
+      const event = plainEvent(watched.get(log.address.toLowerCase())!, log);
+      if (event !== undefined) events.push({ ...event, blockNumber: log.blockNumber, index: log.index });
+    });
+    return events;
+  };
+  return { filter: topics === undefined ? { address } : { address, topics: [topics] }, decode };
+}
+
+/** How many of these logs are of one event. */
+export function countEvents(logs: readonly Pick<Log, "topics">[], { topicHash }: EventFragment): bigint {
+  return BigInt(logs.filter(({ topics }) => topics[0] === topicHash).length);
 }
 
 /** The book of the compute market at the newest block. It is empty if the deployment has no market. */
 export async function readBook(provider: Provider, deployment: Place): Promise<Book> {
   const book = openBook();
-  const blocks = [deployment.startBlock, await provider.getBlockNumber()] as const;
-  for (const event of await eventsBetween(provider, deployment, ["compute"], blocks)) book.add(event);
+  const events = await allEvents(provider, deployment, "compute", undefined, async (logs, at) => {
+    // The market has no counter, but numbers its allocations from 1.
+    const nextId = countEvents(logs, INTERFACES.compute.getEvent("Allocated")) + 1n;
+    const next = await answerOr(
+      contractsAt(deployment.addresses, provider).compute!.allocationOf(nextId, at),
+      undefined,
+    );
+    return next === undefined || next.gpuCount === 0n;
+  });
+  for (const event of events) book.add(event);
   return book;
 }

@@ -164,7 +164,7 @@ describe("an auditor on the command line", function () {
       const { registry, bonds } = contractsAt(world.deployment.addresses, stranger.connect(world.provider));
       const uuids = world.fleet[0]!.hosts[0]!.gpus.map(({ uuid }) => uuid);
       const frozenId = await (await operatorOf("frozen")).register([uuids[0]!], 1_000n * USD);
-      const keyHashes = await nodeKeyHashes(registry);
+      const keyHashes = await nodeKeyHashes({ ...world, contracts: { registry } });
       const leafOf = (lot: bigint, names: string[], nodeId: bigint) =>
         identifiedLeaf(
           lot,

@@ -58,7 +58,10 @@ export async function planInventory(
   const { registry } = contracts;
   const now = await seenNow(registry, lotId);
   demand(now.seen.identityRoot === identityRoot, "Registry_NotAsSeen", WORDS.changed);
-  const keyHashes = await nodeKeyHashes(registry);
+  const keyHashes = await nodeKeyHashes(
+    context,
+    boards.map(({ nodeId }) => nodeId),
+  );
   devicesUnder(now.seen.identityRoot, boards, (nodeId) => keyHashes.get(nodeId)); // the server's word is not enough
   const cost = invoiceFiles && (await supportedCost(context, lotId, invoiceFiles));
   const evidence = inventoryEvidence(lotId, now.seen, listed, cost);

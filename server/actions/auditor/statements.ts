@@ -4,6 +4,7 @@ import type { Statement } from "../../schemas/access.ts";
 import { OPINIONS, signStatement, statementCall, statementHash, type Opinion } from "../../protocol/auditStatement.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
+import { filingAt } from "../../protocol/filingAt.ts";
 import { keccakText } from "../../protocol/keccak.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import { untilRead } from "../../protocol/serverLag.ts";
@@ -162,23 +163,14 @@ export async function publishFindings(api: PortalApi, text: string, patienceMs?:
 }
 
 /** The hash of an hour's report, or of its skip, from the chain's own events. */
-async function reportHashOf({ contracts: { telemetry }, deployment }: ActionContext, epoch: bigint): Promise<string> {
-  const [submitted, skipped, lastEpoch] = await Promise.all([
-    telemetry.queryFilter(telemetry.filters.Submitted(epoch), deployment.startBlock),
-    telemetry.queryFilter(telemetry.filters.Skipped(epoch), deployment.startBlock),
-    telemetry.lastEpoch(),
-  ]);
-  const filed = [
-    ...submitted.map(({ blockNumber, args }) => ({ blockNumber, hash: args.reportHash })),
-    ...skipped.map(({ blockNumber, args }) => ({ blockNumber, hash: args.skipHash })),
-  ];
-  const newest = filed.toSorted((a, b) => a.blockNumber - b.blockNumber).at(-1); // a rollback may have removed earlier ones
+async function reportHashOf({ contracts: { telemetry } }: ActionContext, epoch: bigint): Promise<string> {
+  const reportHash = epoch > (await telemetry.lastEpoch()) ? ZeroHash : (await filingAt(telemetry, epoch)).reportHash;
   const hour = utcText(epochStartAt(epoch));
-  demand(newest !== undefined && epoch <= lastEpoch, "Statement_NoReport", {
+  demand(reportHash !== ZeroHash, "Statement_NoReport", {
     en: `The last hour must be a reported one; there is no report for ${hour}.`,
     ja: `${hour}の報告はありません。別の時間を選択してください。`,
   });
-  return newest.hash;
+  return reportHash;
 }
 
 export const withdrawStatement = defineAction({

@@ -7,6 +7,7 @@ import { rightOf } from "../../protocol/compute/rights.ts";
 import { answerOr } from "../../protocol/contracts.ts";
 import { printable } from "../../protocol/printable.ts";
 import { demand } from "../../protocol/refusal.ts";
+import { searchedEvents } from "../../protocol/searches.ts";
 import { demandContract } from "../../protocol/systemContracts.ts";
 import { readBook } from "../../protocol/systemEvents.ts";
 import type { ActionContext } from "../action.ts";
@@ -88,8 +89,10 @@ export async function bookOf(context: Place): Promise<MarketBook> {
   return books.get(context)!;
 }
 
-async function modelsOf({ contracts: { registry }, deployment }: Place): Promise<Map<string, string>> {
-  const added = await registry.queryFilter(registry.filters.ModelAdded(), deployment.startBlock);
+/** A part of a name chooses among these models, so a portal must not be able to hide one. */
+async function modelsOf(context: Place): Promise<Map<string, string>> {
+  const { registry } = context.contracts;
+  const added = await searchedEvents(context, registry, registry.filters.ModelAdded());
   return new Map(added.map(({ args }) => [args.modelId, printable(args.name)]));
 }
 

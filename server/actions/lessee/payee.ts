@@ -1,7 +1,7 @@
 import { sum } from "../../protocol/bigints.ts";
 import { answerOr } from "../../protocol/contracts.ts";
 import { facilityNameOf } from "../../protocol/deal.ts";
-import { blockTimeOf } from "../../protocol/history.ts";
+import { firstBlockSince } from "../../protocol/history.ts";
 import type { ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
 
@@ -28,21 +28,13 @@ export async function payeeOf(context: ActionContext, leaseId: bigint, period: b
   const recentAssets = sum([...(await answerOr(leases.unpaidAssets(leaseId, status.payee), []))]);
   if (recentAssets === status.owedAssets) return status.payee;
   const invoicedAt = (await leases.receivable(leaseId, period)).dueAt - terms.payment.dueSec;
-  const [before, last] = await Promise.all([lastBlockAt(context, invoicedAt - 1n), lastBlockAt(context, invoicedAt)]);
+  const { provider, deployment } = context;
+  const head = await provider.getBlockNumber();
+  const first = await firstBlockSince(provider, Number(invoicedAt), [deployment.startBlock, head]);
+  const last = await firstBlockSince(provider, Number(invoicedAt) + 1, [first, head]);
   const events = await Promise.all([
-    leases.queryFilter(leases.filters.Invoiced(leaseId, period), before, last),
-    leases.queryFilter(leases.filters.FeeInvoiced(leaseId, period), before, last),
+    leases.queryFilter(leases.filters.Invoiced(leaseId, period), first, last),
+    leases.queryFilter(leases.filters.FeeInvoiced(leaseId, period), first, last),
   ]).catch(() => []);
   return events.flat()[0]?.args.payee;
-}
-
-/** The number of the last block up to a time. A block that the node has pruned counts as older. */
-async function lastBlockAt({ provider, deployment }: ActionContext, at: bigint): Promise<number> {
-  let [low, high] = [deployment.startBlock, await provider.getBlockNumber()];
-  while (low < high) {
-    const middle = Math.ceil((low + high) / 2);
-    if (((await blockTimeOf(provider, middle)) ?? 0) <= at) low = middle;
-    else high = middle - 1;
-  }
-  return low;
 }

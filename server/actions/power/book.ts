@@ -2,7 +2,9 @@ import { powerBookOf, type PowerBook } from "../../model/power/book.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import { jsonFields, type NamedEvent } from "../../protocol/eventJson.ts";
 import { demand } from "../../protocol/refusal.ts";
+import { searchedLogs } from "../../protocol/searches.ts";
 import { demandContract } from "../../protocol/systemContracts.ts";
+import { countEvents } from "../../protocol/systemEvents.ts";
 import type { ActionContext, Field } from "../action.ts";
 import { wholeField } from "../fields.ts";
 import type { Text } from "../figures.ts";
@@ -20,13 +22,19 @@ export function powerOf({ contracts }: Pick<Place, "contracts">) {
   return demandContract(contracts, "power");
 }
 
+/** The events that the contract counts. */
+const COUNTED = ["ProgrammeOpened", "EventAnnounced", "LotCommitted"] as const;
+
 export async function readProgrammes(context: Place): Promise<Programmes> {
-  const { provider, deployment } = context;
-  const address = powerOf(context).target;
-  const head = (await provider.getBlock("latest"))!;
-  const logs = await provider.getLogs({ address, fromBlock: deployment.startBlock, toBlock: head.number });
+  const power = powerOf(context);
+  const found = await searchedLogs(context, { address: await power.getAddress(), topics: [] }, async (logs, at) => {
+    const counts = await Promise.all([power.programmeCount(at), power.eventCount(at), power.commitmentCount(at)]);
+    return COUNTED.every((name, place) => countEvents(logs, INTERFACES.power.getEvent(name)) >= counts[place]!);
+  });
+  // The first search can take hours, so the time is read after it.
+  const head = (await context.provider.getBlock("latest"))!;
   const nowAt = BigInt(head.timestamp);
-  return { ...powerBookOf(eventsIn(context, [{ logs }]), nowAt), nowAt };
+  return { ...powerBookOf(eventsIn(context, [{ logs: found }]), nowAt), nowAt };
 }
 
 type Logs = readonly { readonly address: string; readonly topics: readonly string[]; readonly data: string }[];

@@ -1,7 +1,10 @@
-import { getAddress } from "ethers";
+import { getAddress, isHexString } from "ethers";
 
+import type { OperationScheduledEvent } from "../../../types/governance/Authority.ts";
+import { readInPages } from "../../protocol/pages.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { AUTHORITY_ROLES } from "../../protocol/roles.ts";
+import { hintedEvents } from "../../protocol/searches.ts";
 import { exactSpan } from "../../wording/termLines.ts";
 import {
   chainTimeAt,
@@ -14,7 +17,7 @@ import {
   type Plan,
 } from "../action.ts";
 import { figureText, time } from "../figures.ts";
-import { eachRange, type EventSource } from "../operator/events.ts";
+import type { EventSource } from "../operator/events.ts";
 import { clausesOf } from "../sponsor/callWords.ts";
 import { inputOf, reviewOf } from "./inputs.ts";
 import { isMarkdown, markdownAdvice } from "./markdown.ts";
@@ -45,21 +48,36 @@ const WORDS = {
   }),
 };
 
-/** The proposals that wait or are ready. */
-async function openProposals(chain: EventSource): Promise<OpenProposal[]> {
+function proposalIn({ args }: OperationScheduledEvent.Log): OpenProposal {
+  const { operationId: proposalId, caller: proposer, schedule: readyAt, target: to, data } = args;
+  return { proposalId, proposer, readyAt, to, data };
+}
+
+/** The proposal with an id, if it waits or is ready. */
+async function openProposal(chain: EventSource, proposalId: string): Promise<OpenProposal | undefined> {
   const { authority } = chain.contracts;
-  const oldestAt = (await chainTimeAt(chain)) - (await authority.expiration());
-  const open = new Map<string, OpenProposal>();
-  await eachRange(chain, async (from, to) => {
-    const events = await authority.queryFilter(authority.filters.OperationScheduled(), from, to);
-    for (const { args } of events) {
-      const { operationId: proposalId, caller: proposer, schedule: readyAt, target, data } = args;
-      if (readyAt > oldestAt && (await authority.getSchedule(proposalId)) === readyAt)
-        open.set(proposalId, { proposalId, proposer, readyAt, to: target, data });
-    }
-    return events.length;
-  });
-  return [...open.values()];
+  const readyAt = isHexString(proposalId, 32) ? await authority.getSchedule(proposalId) : 0n;
+  if (readyAt === 0n) return undefined;
+  const events = await hintedEvents(
+    chain,
+    authority,
+    authority.filters.OperationScheduled(proposalId),
+    async (found, at) => (found.at(-1)?.args.nonce ?? 0n) === (await authority.getNonce(proposalId, at)),
+  );
+  return events.map(proposalIn).findLast((one) => one.readyAt === readyAt);
+}
+
+/** The account's open proposal for the same rating or curve as a call. If a portal hides it, a second one is allowed. */
+async function earlierProposal(context: ActionContext, call: Call): Promise<OpenProposal | undefined> {
+  const { authority } = context.contracts;
+  const { subject } = inputOf(context, call)!;
+  const oldestAt = (await chainTimeAt(context)) - (await authority.expiration());
+  const alike = (await hintedEvents(context, authority, authority.filters.OperationScheduled()))
+    .map(proposalIn)
+    .filter(({ proposer, readyAt }) => proposer === getAddress(context.account) && readyAt > oldestAt)
+    .filter((one) => inputOf(context, one)?.subject === subject);
+  const schedules = await readInPages(alike, ({ proposalId }) => authority.getSchedule(proposalId));
+  return alike.find(({ readyAt }, place) => readyAt === schedules[place]);
 }
 
 /** The account's delay for a restricted call. Refuses an account without the office. */
@@ -83,11 +101,7 @@ export async function planInput(context: ActionContext, step: CallStep): Promise
   const { authority } = contracts;
   const delaySec = await delaySecOf(context, step);
   // Each call has its own date, so the access manager would not notice that it is proposed twice.
-  const { subject } = inputOf(context, step)!;
-  const { proposalId: earlierId } =
-    (await openProposals(context)).find(
-      (one) => one.proposer === getAddress(account) && inputOf(context, one)?.subject === subject,
-    ) ?? {};
+  const earlierId = delaySec === 0n ? undefined : (await earlierProposal(context, step))?.proposalId;
   demand(earlierId === undefined, "Staff_Proposed", {
     en: `You have proposed a change of this already. Execute or cancel it first, in the queue or with "rackbond staff execute --proposal ${earlierId}".`,
     ja: `同じ対象への提案${earlierId}があります。先に実行するか、取り消してください。`,
@@ -117,7 +131,7 @@ const proposalField: Field<OpenProposal> = {
   label: WORDS.proposal,
   about: "id of the proposal, as `rackbond staff queue` shows it",
   async read(text, context) {
-    const found = (await openProposals(context)).find(({ proposalId }) => proposalId === text.trim().toLowerCase());
+    const found = await openProposal(context, text.trim().toLowerCase());
     demand(found !== undefined, "Staff_NoProposal", {
       en: 'No open proposal has this id. "rackbond govern list --all" shows whether it was executed or cancelled, or has expired.',
       ja: "このIDの有効な提案はありません。実行済み、取消済み、期限切れのいずれかは rackbond govern list --all で確認できます。",

@@ -1,5 +1,6 @@
 import { minus } from "../../protocol/bigints.ts";
 import { MAX_STANDSTILL_DAYS, PAYING_STATES } from "../../protocol/deal.ts";
+import { idsUpTo, readInPages } from "../../protocol/pages.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 import { chainTimeAt, defineAction, stepOf, type ActionContext } from "../action.ts";
@@ -89,12 +90,11 @@ export const standstill = defineAction({
 
 /** The leases that pay a facility, and have an invoice unpaid beyond its cure period. */
 async function uncuredLeaseIds({ contracts }: ActionContext, address: string, nowAt: bigint): Promise<bigint[]> {
-  const leaseIds: bigint[] = [];
-  for (let leaseId = 1n, count = await contracts.leases.leaseCount(); leaseId <= count; leaseId++) {
+  const uncured = await readInPages(idsUpTo(await contracts.leases.leaseCount()), async (leaseId) => {
     const { terms, status } = await contracts.leases.lease(leaseId);
-    if (status.payee !== address || status.isInDefault) continue;
+    if (status.payee !== address || status.isInDefault) return [];
     const [oldest] = await unpaidOf(contracts, leaseId);
-    if (oldest !== undefined && nowAt >= oldest.dueAt + terms.payment.cureSec) leaseIds.push(leaseId);
-  }
-  return leaseIds;
+    return oldest !== undefined && nowAt >= oldest.dueAt + terms.payment.cureSec ? [leaseId] : [];
+  });
+  return uncured.flat();
 }

@@ -48,7 +48,7 @@ export async function checkEnergy(options: EnergyOptions): Promise<VerbResult> {
         "Energy_NodeBehind",
         `the API answered for block ${block}, and your node is at ${headBlock}; try again when it has caught up`,
       );
-    const { sponsor, ...facts } = await chainFactsOf(provider, deployment.addresses, address, block);
+    const { sponsor, ...facts } = await chainFactsOf(provider, deployment, address, block);
     const place = { chainId: deployment.chainId, facility: address };
     const prospectuses = versions.map((one) => ({ ...one, digest: prospectusDigest(place, one.prospectus) }));
     const energy = await energyMonthOf({ ...facts, prospectuses }, options.month);

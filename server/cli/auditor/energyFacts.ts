@@ -8,10 +8,14 @@ import {
   type EnergyEvent,
   type EnergyFacts,
 } from "../../model/energy/facts.ts";
-import { contractsAt, INTERFACES } from "../../protocol/contracts.ts";
-import type { Addresses } from "../../protocol/deployment.ts";
+import { min } from "../../protocol/bigints.ts";
+import { contractsAt, INTERFACES, type Contracts } from "../../protocol/contracts.ts";
+import type { PublicDeployment } from "../../protocol/deployment.ts";
 import { jsonFields, type EventName, type NamedEvent } from "../../protocol/eventJson.ts";
-import { MissingHistory } from "../../protocol/history.ts";
+import { filingAt } from "../../protocol/filingAt.ts";
+import { readInPages } from "../../protocol/pages.ts";
+import { searchedLogs } from "../../protocol/searches.ts";
+import { meterWordsOf } from "../../protocol/telemetry/report.ts";
 import { epochEndAt } from "../../protocol/units.ts";
 
 // Reads the chain's side of a budget's comparison from the auditor's own node.
@@ -19,19 +23,19 @@ import { epochEndAt } from "../../protocol/units.ts";
 /** Nodes limit the values of one topic, geth to 1,000. */
 const TOPIC_COUNT = 200;
 
-type ReadEvents = ReturnType<typeof eventReader>;
+type Place = Pick<PublicDeployment, "addresses" | "startBlock">;
 
 /** A facility's sponsor and all facts but the prospectus, as they were after a block. */
 export async function chainFactsOf(
   provider: Provider,
-  addresses: Addresses,
+  deployment: Place,
   address: string,
   blockTag: number,
 ): Promise<Omit<EnergyFacts, "prospectuses"> & { sponsor: string }> {
+  const { telemetry } = contractsAt(deployment.addresses, provider);
   // The node of a fast chain keeps this block's state for less time than the events take.
-  const lastEpoch = await contractsAt(addresses, provider).telemetry.lastEpoch({ blockTag });
-  const read = eventReader(provider, { ...addresses, facility: address }, blockTag);
-  const meterWordsAt = await reportReader(read);
+  const lastEpoch = await telemetry.lastEpoch({ blockTag });
+  const read = eventReader(provider, deployment, address, blockTag);
   const [created] = await read("facilities", ["FacilityCreated"], [address]);
   if (created === undefined)
     throw new Failure(
@@ -42,17 +46,17 @@ export async function chainFactsOf(
   const own = await read("facility", FACILITY_EVENTS);
   const lotIds = own.flatMap(({ name, args }) => (name === "Pledged" ? [args.lotId] : []));
   const leaseIds = (await read("leases", ["Opened"], lotIds, 2)).map(({ args }) => args.leaseId);
-  const events: EnergyEvent[] = [];
-  const times = new Map<number, bigint>();
-  for (const event of [
+  const found = [
     ...own,
     ...(await read("registry", ["LotRegistered"], lotIds)),
     ...(await read("leases", LEASE_EVENTS, leaseIds)),
     ...(await read("leases", INCOME_EVENTS, lotIds)),
-  ]) {
-    if (!times.has(event.block)) times.set(event.block, BigInt((await provider.getBlock(event.block))!.timestamp));
-    events.push({ ...event, at: times.get(event.block)! });
-  }
+  ];
+  const blocks = [...new Set(found.map(({ block }) => block))];
+  const times = new Map(
+    await readInPages(blocks, async (block) => [block, BigInt((await provider.getBlock(block))!.timestamp)] as const),
+  );
+  const events = found.map((event): EnergyEvent => ({ ...event, at: times.get(event.block)! }));
   const { settings } = created.args;
   return {
     address,
@@ -61,16 +65,14 @@ export async function chainFactsOf(
     datesAt: dates?.args.datesAt ?? null,
     events,
     filedUntilAt: epochEndAt(lastEpoch),
-    meterWordsAt,
+    meterWordsAt: reportReader(telemetry, lastEpoch),
   };
 }
 
-export function eventReader(provider: Provider, addresses: Addresses & { facility: string }, toBlock: number) {
+function eventReader(provider: Provider, deployment: Place, facility: string, toBlock: number) {
+  const addresses = { ...deployment.addresses, facility };
   /** Some events of a contract. With `keys`, only those whose indexed argument at `place` is one of them. */
-  return async <
-    Name extends "facilities" | "facility" | "leases" | "registry" | "telemetry",
-    Event extends EventName<Name>,
-  >(
+  return async <Name extends "facilities" | "facility" | "leases" | "registry", Event extends EventName<Name>>(
     contract: Name,
     names: readonly Event[],
     keys?: readonly (string | bigint)[],
@@ -82,31 +84,20 @@ export function eventReader(provider: Provider, addresses: Addresses & { facilit
     const filters: (string[] | null)[][] = keys === undefined ? [[hashes]] : [];
     while (values.length > 0) filters.push([hashes, ...(place === 2 ? [null] : []), values.splice(0, TOPIC_COUNT)]);
     const logs = await Promise.all(
-      filters.map((topics) => provider.getLogs({ address: addresses[contract], topics, fromBlock: 0, toBlock })),
+      filters.map((topics) => searchedLogs({ provider, deployment }, { address: addresses[contract], topics })),
     );
-    return logs.flat().map((log) => {
-      const { name, fragment, args } = abi.parseLog(log)!;
-      const event = { contract, name, args: jsonFields(fragment.inputs, args) } as NamedEvent<Name, Event>;
-      return { ...event, block: log.blockNumber, logIndex: log.index };
-    });
+    return logs
+      .flat()
+      .filter(({ blockNumber }) => blockNumber <= toBlock)
+      .map((log) => {
+        const { name, fragment, args } = abi.parseLog(log)!;
+        const event = { contract, name, args: jsonFields(fragment.inputs, args) } as NamedEvent<Name, Event>;
+        return { ...event, block: log.blockNumber };
+      });
   };
 }
 
-/** Finds the newest standing report up to an epoch. It looks further back only over skipped hours. */
-export async function reportReader(read: ReadEvents): Promise<EnergyFacts["meterWordsAt"]> {
-  const [opened] = await read("telemetry", ["Opened"]);
-  if (opened === undefined) throw new MissingHistory("it does not give the events of the deployment");
-  const rollbacks = (await read("telemetry", ["Resolved"])).filter(({ args }) => args.rolledBack);
-  return async (epoch) => {
-    for (let last = epoch, count = 1; last >= BigInt(opened.args.epoch); last -= BigInt(count), count *= 4) {
-      const epochs = Array.from({ length: count }, (_, index) => last - BigInt(count - 1 - index));
-      const standing = (await read("telemetry", ["Submitted"], epochs)).findLast(({ args, block, logIndex }) =>
-        rollbacks.every(
-          (one) => BigInt(one.args.epoch) > BigInt(args.epoch) || (one.block - block || one.logIndex - logIndex) < 0,
-        ),
-      );
-      if (standing !== undefined) return standing.args.report.meterWords;
-    }
-    return [];
-  };
+/** Finds the meters of the newest standing report up to an epoch. A skipped hour has those of the report before it. */
+export function reportReader(telemetry: Contracts["telemetry"], lastEpoch: bigint): EnergyFacts["meterWordsAt"] {
+  return async (epoch) => meterWordsOf((await filingAt(telemetry, min(epoch, lastEpoch))).meters);
 }

@@ -51,7 +51,10 @@ export async function attestInventory(context: VerbContext, options: InventoryOp
       "Inventory_NotPublished",
       `the GPUs of lot ${lotId} are not published at this API; ask its operator to run: rackbond operator publish`,
     );
-  const keyHashes = await nodeKeyHashes(registry);
+  const keyHashes = await nodeKeyHashes(
+    context,
+    boards.map(({ nodeId }) => nodeId),
+  );
   devicesUnder(identityRoot, boards, (nodeId) => keyHashes.get(nodeId));
   const { compared, uncomparedIds } = await otherAttestedLots(read, lotId);
   const { modelId, gpuCount } = await registry.lot(lotId);

@@ -11,6 +11,7 @@ import { sum } from "../../protocol/bigints.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { CAUTION_WORDS, cautionsOf } from "../../protocol/financing/cautions.ts";
 import { listableLeaseOf, type Listing } from "../../protocol/financing/listing.ts";
+import { idsUpTo, readInPages } from "../../protocol/pages.ts";
 import { formatAssets } from "../../protocol/units.ts";
 import type { Governance } from "../govern/authority.ts";
 
@@ -54,13 +55,13 @@ async function lotsOfDeal({ contracts, assetDecimalCount }: Governance, deal: De
   const wanted = deal.lots.map(({ model, gpuCount, cost, country }) =>
     [id(model), gpuCount, amountIn(dollarCostOf(deal, { cost }), assetDecimalCount), country].join(),
   );
-  const found = new Map<bigint, string>();
-  for (let lotId = 1n; lotId <= count; lotId++) {
+  const matches = await readInPages(idsUpTo(count), async (lotId): Promise<[bigint, string][]> => {
     const [lot, country] = await Promise.all([registry.lot(lotId), registry.country(lotId)]);
     const key = [lot.modelId, lot.gpuCount, lot.costAssets, countryText(country)].join();
-    if (!wanted.includes(key) || (await registry.lienHolder(lotId)) !== ZeroAddress) continue;
-    if ((await registry.evidenceClass(lotId)) > 0n) found.set(lotId, key);
-  }
+    if (!wanted.includes(key) || (await registry.lienHolder(lotId)) !== ZeroAddress) return [];
+    return (await registry.evidenceClass(lotId)) > 0n ? [[lotId, key]] : [];
+  });
+  const found = new Map(matches.flat());
   return [...found.values()].sort().join() === wanted.toSorted().join() ? [...found.keys()] : [];
 }
 

@@ -1,10 +1,10 @@
 import { Transaction, ZeroAddress, dataSlice, id, keccak256, type Interface, type Log } from "ethers";
 
-import { inTurn } from "../../chain/events.ts";
 import type { FacilityOptions } from "../../deploy/facility.ts";
 import { Failure } from "../../base/failure.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import { isNonceMined, minedReceipt } from "../../protocol/mined.ts";
+import { searchedLogs, type EventFilter } from "../../protocol/searches.ts";
 import type { Governance, OfficeCall } from "../govern/authority.ts";
 import { contractBy } from "../govern/names.ts";
 import type { StepState } from "./state.ts";
@@ -20,12 +20,16 @@ const CREATION_TOPICS = (
   ["FacilityCreated", "LettingRuled", "LotListed", "DatesSet", "BondsRequired", "DebtTermsSet", "OwnershipSet"] as const
 ).map((name) => INTERFACES.facilities.getEvent(name).topicHash);
 
+/** So many blocks take about 200 requests at ranges of 10,000. */
+const SHORT_RUN_COUNT = 1_000_000;
+
 /** The facility that a call to the factory has created since the first run, whoever made the call. */
 export async function createdBy(
-  { provider, deployment }: Governance,
+  governance: Governance,
   { steps, startBlock }: StepState,
   creation: string,
 ): Promise<Created | undefined> {
+  const { provider, deployment } = governance;
   const toBlock = await provider.getBlockNumber();
   // The key's own receipts come first: a late node would show no event, and the facility would be proposed again.
   for (const { name, raw } of steps.filter((step) => /^(facility$|office )/.test(step.name))) {
@@ -41,12 +45,16 @@ export async function createdBy(
     const created = createdIn(receipt.logs, creation);
     if (created !== undefined) return created;
   }
-  const address = deployment.addresses.facilities;
-  const logs = await provider.getLogs({ address, topics: [CREATION_TOPICS], fromBlock: startBlock, toBlock });
-  return createdIn(
-    logs.filter(({ blockNumber }) => blockNumber > startBlock),
-    creation,
-  );
+  const filter = { address: deployment.addresses.facilities, topics: [CREATION_TOPICS] };
+  return createdIn(await logsOfRun(governance, filter, [startBlock + 1, toBlock]), creation);
+}
+
+/** The logs since the first run. An office's delay can make that millions of blocks, which the kept search has already. */
+async function logsOfRun(governance: Governance, filter: EventFilter, [fromBlock, toBlock]: readonly [number, number]) {
+  if (fromBlock > toBlock) return [];
+  if (toBlock - fromBlock > SHORT_RUN_COUNT)
+    return (await searchedLogs(governance, filter)).filter(({ blockNumber }) => blockNumber >= fromBlock);
+  return await governance.provider.getLogs({ ...filter, topics: filter.topics as string[], fromBlock, toBlock });
 }
 
 /** The facility of `--created`, with its token. */
@@ -124,13 +132,16 @@ export async function hasEffect(governance: Governance, { to, data }: OfficeCall
       return (await vault.holdingOf(await governance.contracts.facility(subject).classToken(args[1] as bigint)))
         .isListed;
     case "setTargetFunctionRole": {
-      const roles = await inTurn(args[1] as string[], (one) => authority.getTargetFunctionRole(subject, one));
+      const roles = await Promise.all(
+        (args[1] as string[]).map((one) => authority.getTargetFunctionRole(subject, one)),
+      );
       return roles.every((roleId) => roleId === args[2]);
     }
     case "setTargetAdminDelay": {
       // The view shows a new delay only five days later.
-      const updates = await authority.queryFilter(authority.filters.TargetAdminDelayUpdated(subject), fromBlock);
-      return updates.length > 0;
+      const topics = await authority.filters.TargetAdminDelayUpdated(subject).getTopicFilter();
+      const filter = { address: governance.deployment.addresses.authority, topics };
+      return (await logsOfRun(governance, filter, [fromBlock, await governance.provider.getBlockNumber()])).length > 0;
     }
     default:
       return false;

@@ -7,6 +7,7 @@ import type { Builder } from "../../deploy/builder.ts";
 import { faultsCreatedBy, placeNextFaults } from "../../deploy/deploy.ts";
 import { ROLES } from "../../deploy/governance.ts";
 import { readDeployment } from "../commandContext.ts";
+import { searchedEvents } from "../../protocol/searches.ts";
 import { governanceOf, holdersOf, isOpen, proposalsOf, type Governance } from "../govern/authority.ts";
 import { roleName } from "../govern/names.ts";
 import { printOutline } from "../govern/outline.ts";
@@ -57,7 +58,8 @@ export async function replaceFaults(flags: OfficeFlags, command: Command): Promi
     const asked = await askOffices(run, record, flags, (now) => callsDue(now, replaced, faults), allAtOnce);
     if (asked.isComplete) {
       const { authority } = governance.contracts;
-      const [granted] = await authority.queryFilter(authority.filters.RoleGranted(undefined, faults), state.startBlock);
+      const grants = await searchedEvents(governance, authority, authority.filters.RoleGranted(undefined, faults));
+      const granted = grants.find(({ blockNumber }) => blockNumber >= state.startBlock);
       writeDeployment(flags.deployment, {
         ...readDeployment(flags.deployment),
         addresses: { ...addresses, faults },

@@ -1,16 +1,17 @@
-import { AbiCoder, dataLength, dataSlice, keccak256, type JsonRpcProvider } from "ethers";
+import { AbiCoder, dataLength, dataSlice, isHexString, keccak256, type JsonRpcProvider, type Log } from "ethers";
 
 import type { OperationScheduledEvent } from "../../../types/governance/Authority.ts";
-import { inTurn } from "../../chain/events.ts";
 import { decimalCountOf } from "../../chain/provider.ts";
 import { ROLES } from "../../deploy/governance.ts";
 import { INTERFACES, contractsAt, type Contracts } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import { MissingHistory } from "../../protocol/history.ts";
+import { readInPages } from "../../protocol/pages.ts";
+import { hintedLogs, searchedEvents, searchedLogs } from "../../protocol/searches.ts";
 import { officeFunctionOf } from "./names.ts";
 
-// Reads the access manager: who holds a role, what a call needs, and what was proposed. The provider divides the
-// requests for events into the ranges that the node takes.
+// Reads the access manager: who holds a role, what a call needs, and what was proposed. Nothing counts the roles and
+// the proposals, so their lists take no hints: a portal could hide an administrator or a hostile proposal.
 
 /** A call to a contract. Its data is in lower case. */
 export interface OfficeCall {
@@ -92,35 +93,63 @@ export interface Holder {
 }
 
 /** Every account that has a role, or has been granted one that begins later. */
-export async function holdersOf({ contracts: { authority }, deployment }: Governance): Promise<Holder[]> {
-  const events = await authority.queryFilter(authority.filters.RoleGranted(), deployment.startBlock);
+export async function holdersOf(governance: Governance): Promise<Holder[]> {
+  const { authority } = governance.contracts;
   // The authority grants its first role when it is created.
+  const events = await searchedEvents(governance, authority, authority.filters.RoleGranted(), (found) =>
+    Promise.resolve(found.length > 0),
+  );
   if (events.length === 0) throw new MissingHistory("it does not give the events that granted the roles");
   const grants = new Map(events.map(({ args }) => [`${args.roleId} ${args.account}`, args]));
-  const holders = await inTurn([...grants.values()], async ({ roleId, account }) => {
+  const holders = await readInPages([...grants.values()], async ({ roleId, account }) => {
     const { since, currentDelay } = await authority.getAccess(roleId, account);
     return { roleId, account, delaySec: Number(currentDelay), sinceAt: Number(since) };
   });
   return holders.filter(({ sinceAt }) => sinceAt !== 0);
 }
 
+const PROPOSAL_TOPICS = (["OperationScheduled", "OperationExecuted", "OperationCanceled"] as const).map(
+  (name) => INTERFACES.authority.getEvent(name).topicHash,
+);
+
 /** The proposals in the order in which they were made. A call that is proposed again has the same id again. */
 export async function proposalsOf(governance: Governance, fromBlock?: bigint): Promise<Proposal[]> {
-  const { provider, deployment, nowAt, expirySec } = governance;
-  const code = INTERFACES.authority;
-  const events = [
-    code.getEvent("OperationScheduled"),
-    code.getEvent("OperationExecuted"),
-    code.getEvent("OperationCanceled"),
-  ];
-  const logs = await provider.getLogs({
-    address: deployment.addresses.authority,
-    topics: [events.map(({ topicHash }) => topicHash)],
-    fromBlock: fromBlock ?? deployment.startBlock,
+  const { provider, deployment } = governance;
+  const filter = { address: deployment.addresses.authority, topics: [PROPOSAL_TOPICS] };
+  const logs = await (fromBlock === undefined
+    ? searchedLogs(governance, filter)
+    : provider.getLogs({ ...filter, fromBlock }));
+  return proposalsIn(governance, logs);
+}
+
+/** The same for some ids only. The access manager confirms the newest proposal of each, so a portal may help. */
+export async function proposalsWith(governance: Governance, ids: readonly string[]): Promise<Proposal[]> {
+  const { provider, deployment, contracts, expirySec } = governance;
+  const wanted = ids.filter((id) => isHexString(id, 32)).map((id) => id.toLowerCase());
+  if (wanted.length === 0) return [];
+  const filter = { address: deployment.addresses.authority, topics: [PROPOSAL_TOPICS, wanted] };
+  const logs = await hintedLogs(governance, filter, async (found, at) => {
+    const proposals = proposalsIn({ nowAt: (await provider.getBlock(at.blockTag))!.timestamp, expirySec }, found);
+    const areConfirmed = await readInPages(wanted, async (id) => {
+      const own = proposals.filter((one) => one.id === id);
+      const [nonce, readyAt] = await Promise.all([
+        contracts.authority.getNonce(id, at),
+        contracts.authority.getSchedule(id, at),
+      ]);
+      return own.length === Number(nonce) && (readyAt !== 0n || !own.slice(-1).some(isOpen));
+    });
+    return !areConfirmed.includes(false);
   });
+  const proposals = proposalsIn(governance, logs);
+  // No view tells a proposal that has expired from one whose execution or cancellation is hidden.
+  const isInDoubt = wanted.some((id) => proposals.findLast((one) => one.id === id)?.status === "expired");
+  return isInDoubt ? proposalsIn(governance, await searchedLogs(governance, filter)) : proposals;
+}
+
+function proposalsIn({ nowAt, expirySec }: Pick<Governance, "nowAt" | "expirySec">, logs: readonly Log[]): Proposal[] {
   const proposals = new Map<string, Proposal>();
   for (const log of logs) {
-    const { name, args } = code.parseLog(log)!;
+    const { name, args } = INTERFACES.authority.parseLog(log)!;
     const [id, nonce, schedule, proposer, to, data] = args.toArray() as OperationScheduledEvent.OutputTuple;
     const key = `${id} ${nonce}`;
     const known = proposals.get(key);

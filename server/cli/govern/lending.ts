@@ -12,7 +12,7 @@ import { answerOr, contractsAt, INTERFACES } from "../../protocol/contracts.ts";
 import { MissingHistory } from "../../protocol/history.ts";
 import { PERMITS, selectorOf } from "../../protocol/permits.ts";
 import { ADMIN_ROLE_ID } from "../../protocol/restricted.ts";
-import { eventsBetween } from "../../protocol/systemEvents.ts";
+import { allEvents, countEvents } from "../../protocol/systemEvents.ts";
 import type { Governance, OfficeCall } from "./authority.ts";
 import { contractBy, officeFunctionOf } from "./names.ts";
 
@@ -168,8 +168,9 @@ async function faultOf({ contracts, deployment }: Governance, params: Params): P
 
 /** The markets on the chain. */
 async function createdMarkets({ provider, deployment }: Governance): Promise<MarketPlace[]> {
-  const blocks = [deployment.startBlock, await provider.getBlockNumber()] as const;
-  const events = await eventsBetween(provider, deployment, ["markets"], blocks, ["EnableLltv", "CreateMarket"]);
+  const events = await allEvents(provider, deployment, "markets", ["EnableLltv", "CreateMarket"], (logs) =>
+    Promise.resolve(countEvents(logs, INTERFACES.markets.getEvent("EnableLltv")) > 0n),
+  );
   // Every deployment enables an LLTV, so a node without that event would hide markets too.
   if (!events.some(({ name }) => name === "EnableLltv"))
     throw new MissingHistory("it does not give the events of the lending markets");

@@ -1,7 +1,15 @@
 import { inTurn } from "../../chain/events.ts";
 import { ROLES, delayText } from "../../deploy/governance.ts";
 import { Failure } from "../../base/failure.ts";
-import { accessOf, isOpen, proposalsOf, type Governance, type Intent, type Proposal } from "./authority.ts";
+import {
+  accessOf,
+  isOpen,
+  proposalsOf,
+  proposalsWith,
+  type Governance,
+  type Intent,
+  type Proposal,
+} from "./authority.ts";
 import { inWordsOf } from "./inWords.ts";
 import { roleName } from "./names.ts";
 import { timeText } from "./outline.ts";
@@ -76,7 +84,8 @@ async function describe(governance: Governance, proposal: Proposal): Promise<obj
 
 /** The newest proposal for each id, in the order in which they were made. */
 async function proposalsBy(governance: Governance, ids: readonly string[], flags: SearchFlags): Promise<Proposal[]> {
-  const all = await proposalsOf(governance, flags.fromBlock);
+  const { fromBlock } = flags;
+  const all = await (fromBlock === undefined ? proposalsWith(governance, ids) : proposalsOf(governance, fromBlock));
   const wanted = ids.map((id) => {
     const found = all.findLast((one) => one.id === id.toLowerCase());
     if (found === undefined)

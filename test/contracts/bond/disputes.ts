@@ -1,7 +1,9 @@
 import { expect } from "chai";
-import { ZeroAddress } from "ethers";
+import { BrowserProvider, ZeroAddress } from "ethers";
+import { hashesOf } from "../../../server/actions/disputes.ts";
 import { commitmentOf, meterWordsOf } from "../../../server/protocol/telemetry/report.ts";
 import { Disputes__factory } from "../../../types/factories/bond/Disputes__factory.ts";
+import { giveFalsePortal, LIES, YOUNG_COUNT } from "../../server/falsePortal.ts";
 import { deployFaults, ethers, networkHelpers } from "../faults-world.ts";
 import { CHALLENGE_SEC, HOUR_SEC, Pen, hashOf, idle, later } from "../reports.ts";
 
@@ -73,6 +75,25 @@ describe("Disputes", () => {
   };
   const answer = (by = world.operator) => world.disputes.connect(by).answer(1, hashOf("answer"));
   const rule = (disputerWins: boolean) => world.disputes.connect(world.arbiter).rule(1, disputerWins);
+
+  it("have the same hashes whatever a portal hides or invents, also after a ruling", async () => {
+    const request = ({ method, params }: { method: string; params?: unknown[] }) =>
+      ethers.provider.send(method, params);
+    const provider = new BrowserProvider({ request }, undefined, { cacheTimeout: -1 });
+    const chain = { provider, deployment: { startBlock: 0 }, contracts: { disputes: world.disputes } } as never;
+    for (const step of [dispute, answer, () => rule(true)]) {
+      await step();
+      await networkHelpers.mine(YOUNG_COUNT);
+      const hashes = { evidenceHash: hashOf("evidence"), answerHash: step === dispute ? null : hashOf("answer") };
+      const honest = giveFalsePortal(provider, (logs) => logs);
+      expect(await hashesOf(chain, 1n)).to.deep.equal(hashes);
+      expect(honest).to.deep.equal({ askedCount: 1, unusedCount: 0 });
+      for (const [name, lie] of Object.entries(LIES)) {
+        giveFalsePortal(provider, lie);
+        expect(await hashesOf(chain, 1n), name).to.deep.equal(hashes);
+      }
+    }
+  });
   const loseByRuling = async (disputeId: number) => {
     await world.disputes.connect(world.operator).answer(disputeId, hashOf("answer"));
     await world.disputes.connect(world.arbiter).rule(disputeId, true);

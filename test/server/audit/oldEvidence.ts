@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { BrowserProvider, Transaction, id, toQuantity } from "ethers";
+import { Transaction, id, toQuantity } from "ethers";
 
 import { chainEvidence, filedReport } from "../../../server/audit/chainEvidence.ts";
 import { nodeKeyHashes } from "../../../server/audit/lotRecord.ts";
@@ -17,7 +17,7 @@ import { contractsAt, INTERFACES, send } from "../../../server/protocol/contract
 import { filingAt } from "../../../server/protocol/filingAt.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import type { AbsenceProof, DeviceProof } from "../../../server/protocol/telemetry/proof.ts";
-import { rangedLogs } from "../../../web/wallet/rangedLogs.ts";
+import { openNode } from "../../../web/wallet/walletNode.ts";
 import { startForgetful, type ForgetfulNode, type Lacks } from "../forgetfulNode.ts";
 import { runHere } from "../../worlds/commands.ts";
 import { advanceTo, getJson, runHour, startRunning, startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
@@ -70,7 +70,7 @@ describe("old evidence, on a node that finds no transaction by its hash", () => 
     writeFileSync(join(world.folder, "proof.json"), proofFileText(origin, given as DeviceProof));
     return run(`auditor hour --proof proof.json --api ${program.apiUrl}`, rpc);
   };
-  const wallet = () => new BrowserProvider(node.wallet, undefined, { cacheTimeout: -1 });
+  const wallet = () => openNode(node.wallet, { ...origin, startBlock: 0 }).provider;
   /** As the portal checks a file without its server, and so without the block of the deployment. */
   const inPortal = async (given: DeviceProof) =>
     (await proveHour(given, await chainEvidence(wallet(), origin, given, () => Promise.resolve(undefined)))).verdict;
@@ -162,12 +162,12 @@ describe("old evidence, on a node that finds no transaction by its hash", () => 
 
   it("gives the portal all hosts' keys after pruned blocks, and never only some", async () => {
     const { addresses } = world.deployment;
-    const provider = new BrowserProvider(rangedLogs(node.wallet, START_BLOCK), undefined, { cacheTimeout: -1 });
-    const { registry } = contractsAt(addresses, provider);
+    const provider = openNode(node.wallet, { ...origin, startBlock: START_BLOCK }).provider;
+    const chain = { provider, deployment: { startBlock: START_BLOCK }, contracts: contractsAt(addresses, provider) };
     node.lack({ prunedBefore: START_BLOCK });
-    expect([...(await nodeKeyHashes(registry)).keys()]).to.deep.equal([1n, 2n]);
+    expect([...(await nodeKeyHashes(chain)).keys()]).to.deep.equal([1n, 2n]);
     node.lack({ hides: (log) => Number(log.topics[1]) === 1 });
-    expect(await nodeKeyHashes(registry).catch(codeOf)).to.equal("Chain_NoHistory");
+    expect(await nodeKeyHashes(chain).catch(codeOf)).to.equal("Chain_NoHistory");
   });
 
   it("shows the facility that an earlier run created, unless the node is behind it", async () => {

@@ -37,16 +37,21 @@ describe("the fees of a transaction", () => {
 
 describe("a transaction that a node does not find by its hash", () => {
   const sent = (hash: string, nonce = 4, name = "me") => ({ hash, nonce, from: at(name) });
+  let askedCount = 0;
   /** Searches blocks from 1 on, each with one transaction. The node finds only the hash `indexed`. */
-  const outcomeOf = (blocks: ReturnType<typeof sent>[], hasReceipts = true) => {
-    const answerOf = (method: string, first: string) => {
+  const outcomeOf = (blocks: ReturnType<typeof sent>[], hasReceipts = true, countAt?: (block: number) => number) => {
+    askedCount = 0;
+    const answerOf = (method: string, first: string, second: string) => {
+      askedCount++;
+      if (method === "eth_blockNumber") return blocks.length;
+      if (method === "eth_getTransactionCount") return countAt?.(Number(second)) ?? Promise.reject(new Error("pruned"));
       if (method === "eth_getTransactionReceipt") return first === "indexed" ? {} : null;
       const own = blocks[Number(first) - 1];
       if (method === "eth_getBlockByNumber") return own === undefined ? null : { transactions: [own] };
       return hasReceipts ? [{ transactionHash: "other" }, { transactionHash: own!.hash }] : null;
     };
     const provider = {
-      send: (method: string, [first]: [string]) => Promise.resolve(answerOf(method, first)),
+      send: (method: string, [first, second]: [string, string]) => Promise.resolve(answerOf(method, first, second)),
       getNetwork: () => Promise.resolve(),
       _wrapTransactionReceipt: ({ transactionHash }: { transactionHash: string }) => ({ hash: transactionHash }),
     } as unknown as JsonRpcProvider;
@@ -57,6 +62,14 @@ describe("a transaction that a node does not find by its hash", () => {
   it("is found in the blocks in any of its versions, past other senders and earlier nonces", async () => {
     expect(await outcomeOf([sent("first")])).to.equal("first");
     expect(await outcomeOf([sent("a", 4, "stranger"), sent("b", 3), sent("second")])).to.equal("second");
+  });
+
+  it("is found in few requests on a node with old states, and is not lost by one that gives wrong ones", async () => {
+    const blocks = Array.from({ length: 5_000 }, () => sent("a", 9, "stranger"));
+    [blocks[3_000], blocks[4_000]] = [sent("second"), sent("later", 5)];
+    expect(await outcomeOf(blocks, true, (block) => (block > 3_000 ? 5 : 4))).to.equal("second");
+    expect(askedCount).to.be.below(20);
+    expect(await outcomeOf(blocks, true, (block) => (block > 4_000 ? 6 : 0))).to.equal("second");
   });
 
   it("counts as replaced if another one has its nonce, or if the node would have found it", async () => {

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { network } from "hardhat";
 
-import { eventReader, reportReader } from "../../../server/cli/auditor/energyFacts.ts";
+import { reportReader } from "../../../server/cli/auditor/energyFacts.ts";
 import { unpackMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { metersOfWords } from "../../../server/protocol/telemetry/report.ts";
 import {
@@ -33,8 +33,7 @@ describe("the reports that `auditor energy` reads", () => {
     await pen.fileSkip();
     await pen.file([after(3n)]);
 
-    const addresses = { telemetry: await telemetry.getAddress() } as Parameters<typeof eventReader>[1];
-    const wordsAt = await reportReader(eventReader(ethers.provider, addresses, await ethers.provider.getBlockNumber()));
+    const wordsAt = reportReader(telemetry, await telemetry.lastEpoch());
     const energyAt = async (hour: bigint) =>
       metersOfWords(await wordsAt(START_EPOCH + hour)).map((words) => unpackMeter(words).itEnergyWh);
     expect(await energyAt(-1n)).to.deep.equal([]);

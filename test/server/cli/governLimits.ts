@@ -113,7 +113,7 @@ describe("the limits of rackbond govern", () => {
     );
 
     const granted = (...holders: [bigint, string][]) => ({
-      "authority.RoleGranted": holders.map(([roleId, name]) => ({ args: { roleId, account: at(name) } })),
+      events: holders.map(([roleId, name]) => ["authority", "RoleGranted", [roleId, at(name), 0, 1, true]]),
     });
     const change = (verb: string, name: string, role = "ADMIN") =>
       typed(`authority.${verb}Role ${role} ${at(name)}${verb === "grant" ? " 0" : ""}`);

@@ -100,7 +100,7 @@ describe("GPUs that another lot has", () => {
     await stage.inventory(original);
     const frozen = await stage.register({}, stage.listOf(original.boards.map(({ name }) => name)));
     await stage.bypass(frozen, 1);
-    const devices = identified(original.boards, await nodeKeyHashes(stage.registry))!;
+    const devices = identified(original.boards, await nodeKeyHashes({ ...stage.world, contracts: stage }))!;
     const [one, other] = [original, frozen].map(({ lotId }) => identifiedLeaf(lotId, devices, 0));
     await send(stage.registry.proveDuplicate(one!, other!, stage.operator.address));
     await stage.program.follow();

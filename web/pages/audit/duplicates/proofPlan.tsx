@@ -67,15 +67,15 @@ export async function proofPlan(chain: Chain, places: Places, isKeepingBounty: b
   };
 }
 
-async function staysOf({ contracts: { registry } }: Chain, [a, b]: Places, words: Words): Promise<[Stay, Stay]> {
-  const keyHashes = await nodeKeyHashes(registry);
+async function staysOf(chain: Chain, [a, b]: Places, words: Words): Promise<[Stay, Stay]> {
+  const keyHashes = await nodeKeyHashes(chain);
   const devicesOf: DevicesOf = async (root) => {
     const boards = await identitiesUnder(root);
     return boards && devicesUnder(root, boards, (nodeId) => keyHashes.get(nodeId));
   };
   const stayAt = async ({ lot, deviceIndex, formerRoot }: BoardPlace) => {
     const [lotId, root] = [BigInt(lot.lotId), formerRoot ?? (lot.identityRoot as Hex)];
-    const [devices, roots] = await Promise.all([devicesOf(root), rootsOfLot(registry, lotId)]);
+    const [devices, roots] = await Promise.all([devicesOf(root), rootsOfLot(chain, lotId)]);
     if (devices === undefined) throw new FailedAction("Inventory_NotPublished", {}, words.unreadable);
     return await stayOf(
       identifiedLeaf(lotId, devices, deviceIndex),
