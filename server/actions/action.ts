@@ -35,8 +35,6 @@ export interface ActionContext {
   readonly api?: PortalApi | undefined;
   /** Without it, a plan warns that it could not compare a lot with the others. */
   readonly boardsOf?: BoardsOf | undefined;
-  /** The caller has to search all blocks anyway, so that comparison does too, however many requests it takes. */
-  readonly searchesAllEvents?: boolean;
   /** How long a multisig or a custodian may take to send a plan. Limits and approvals allow for it. A key has none. */
   readonly signingDelaySec?: bigint | undefined;
   /** Whether those signers approve each step by itself, and not all as one batch. */

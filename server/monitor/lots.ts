@@ -1,11 +1,14 @@
 import { ZeroAddress, encodeBytes32String, id, parseEther, toUtf8String } from "ethers";
 
-import { readNodes, registeredId, siteAt } from "../actions/operator/events.ts";
+import { registeredId } from "../actions/operator/events.ts";
+import { siteAt } from "../actions/operator/registered.ts";
+import { nodeKeyHashes } from "../audit/lotRecord.ts";
 import { Failure } from "../base/failure.ts";
 import { pagesOf } from "../base/pages.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { send } from "../protocol/contracts.ts";
 import { gpusText } from "../protocol/hardware/modelNames.ts";
+import { searchedLogs } from "../protocol/searches.ts";
 import { countryBytes } from "../protocol/leaseTerms.ts";
 import { DAY_SEC, HOUR_SEC } from "../protocol/seconds.ts";
 import { HOSTS_PER_TRANSACTION } from "../protocol/telemetry/enrolment.ts";
@@ -34,11 +37,11 @@ const followedCounts = new WeakMap<Ledger, number>();
 
 /** The registered hosts with their keys, by node id. */
 export async function nodesOf(ledger: Ledger) {
-  const registered = await readNodes(ledger, ledger.keys.operator.address);
+  const nodeIds = new Map([...(await nodeKeyHashes(ledger))].map(([nodeId, keyHash]) => [keyHash, nodeId]));
   return new Map(
     fleetOf(ledger.folder).flatMap((host) => {
       const { key, keyHash } = ledger.keys.nodeOf(host.id);
-      const nodeId = registered.get(keyHash)?.nodeId;
+      const nodeId = nodeIds.get(keyHash);
       return nodeId === undefined ? [] : [[nodeId, { ...host, nodeId, key, keyHash }] as const];
     }),
   );
@@ -208,7 +211,7 @@ export async function hostsOfOldLots(ledger: Ledger): Promise<DeclaredHost[]> {
   const roots = new Map<bigint, string>();
   const pledged = new Set<bigint>();
   const history: DeclaredHost[] = [];
-  for (const log of await ledger.provider.getLogs({ address: registry.target, fromBlock: 0 })) {
+  for (const log of await searchedLogs(ledger, { address: ledger.deployment.addresses.registry, topics: [] })) {
     const { name, args } = registry.interface.parseLog(log)!;
     const lotId = args[0] as bigint;
     if (name === "LotRegistered") roots.set(lotId, (args[3] as { identityRoot: string }).identityRoot);

@@ -3,6 +3,7 @@ import type { Log } from "ethers";
 import { INVENTORY_LEVEL } from "../../audit/inventory.ts";
 import { isLocalChain } from "../../protocol/localChain.ts";
 import { demand } from "../../protocol/refusal.ts";
+import { searchedEvents } from "../../protocol/searches.ts";
 import { MAX_REPORTED_LOTS, RETIRED_SEC } from "../../protocol/telemetry/lotList.ts";
 import { chainTimeAt, type ActionContext, type Call } from "../action.ts";
 import { counted } from "../../protocol/plural.ts";
@@ -53,9 +54,9 @@ export function inventoriedBy(chain: Chain, call: Call): bigint | undefined {
 
 /** The lots that have a place in the reports. The newest report would lack those that were attested since its hour. */
 async function placedLotIds(chain: Chain): Promise<Set<bigint>> {
-  const [{ registry }, { startBlock }] = [chain.contracts, chain.deployment];
-  const attested = await registry.queryFilter(registry.filters.Attested(), startBlock);
-  const retired = await registry.queryFilter(registry.filters.LotRetired(), startBlock);
+  const { registry } = chain.contracts;
+  const attested = await searchedEvents(chain, registry, registry.filters.Attested());
+  const retired = await searchedEvents(chain, registry, registry.filters.LotRetired());
   const lotIds = new Set(attested.flatMap(({ args }) => (Number(args.level) === INVENTORY_LEVEL ? args.lotId : [])));
   const goneCount = await countUntil(chain, retired, (await chainTimeAt(chain)) - RETIRED_SEC);
   for (const { args } of retired.slice(0, goneCount)) lotIds.delete(args.lotId);

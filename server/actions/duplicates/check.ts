@@ -14,16 +14,19 @@ import {
   type Listing,
   type Overlap,
 } from "../../audit/listings.ts";
-import { devicesUnder, nodeKeyHashes } from "../../audit/lotRecord.ts";
+import { devicesUnder } from "../../audit/lotRecord.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { answerOr } from "../../protocol/contracts.ts";
 import { missingHistoryIn } from "../../protocol/history.ts";
+import { nodeErrorOf } from "../../protocol/nodeError.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { knownNames, namesOf, type Board } from "../../protocol/telemetry/boardNames.ts";
 import { canonicalDeviceName, identityAnchor } from "../../protocol/telemetry/identity.ts";
 import type { DeviceList } from "../../protocol/telemetry/deviceList.ts";
 import type { Text } from "../figures.ts";
+import { openHostKeys } from "../operator/hostKeys.ts";
 import { blockTimesOf, readListings, searchLists, type ListedChain } from "./lists.ts";
+import { surveyLots, type PlainLot, type Survey } from "./survey.ts";
 import { demandNotTaken } from "./taken.ts";
 import { withVerifiedLists } from "./verified.ts";
 import { DUPLICATE_WORDS as WORDS } from "./words.ts";
@@ -70,14 +73,17 @@ export function demandFreeAgain(chain: OperatorsChain, lotId: bigint, root: Hex)
 
 async function compareIntake(chain: OperatorsChain, intake: Intake): Promise<Text[]> {
   const { lotId, retiredLotId, lines } = intake;
-  const holding = (await readListings(chain).catch(unlessNoEvents))?.filter(isHolding);
-  if (holding === undefined) return [WORDS.noEvents];
-  const places = await comingPlaces(
-    chain,
-    intake,
-    holding.find((one) => one.lotId === lotId && isInUse(one)),
-  );
+  const places = await comingPlaces(chain, intake);
   if (places.size === 0) return [];
+  const comingNameOf = (board: Board) => namesOf(board).find((name) => places.has(name));
+  const found = await surveyLots(chain, { registrant: chain.account })
+    .then((survey) => {
+      const plainLots = survey.plainLots.filter((one) => one.lotId !== lotId && one.lotId !== retiredLotId);
+      return narrow(chain, { ...survey, plainLots }, comingNameOf);
+    })
+    .catch(unlessNoEvents);
+  if (found === undefined) return [WORDS.noEvents];
+  const holding = found.listings.filter(isHolding);
   const others = holding.filter((one) => one.lotId !== lotId && one.lotId !== retiredLotId);
 
   const attested = others.filter(({ mayHaveEvidence }) => mayHaveEvidence);
@@ -94,7 +100,7 @@ async function compareIntake(chain: OperatorsChain, intake: Intake): Promise<Tex
 
   // The operator's own lots count without evidence and by all names: one of the two would be at fault later.
   const own = others.filter((one) => isInUse(one) && one.registrant?.toLowerCase() === chain.account.toLowerCase());
-  const ownLists = await searchLists(chain, own, (board) => namesOf(board).find((name) => places.has(name)));
+  const ownLists = await searchLists(chain, own, comingNameOf);
   for (const listing of own) {
     const names = [...((await ownLists.namesIn(listing)) ?? [])];
     const rows = names.map((name) => ({ name, line: lines?.[places.get(name)!] }));
@@ -102,7 +108,7 @@ async function compareIntake(chain: OperatorsChain, intake: Intake): Promise<Tex
   }
 
   const [first] = held.keys();
-  if (first === undefined) return WORDS.unknown([...unknown, ...ownLists.unknown]);
+  if (first === undefined) return WORDS.unknown([...unknown, ...ownLists.unknown, ...found.uncompared]);
   const listings = [...held.keys()].filter((one) => one.lotId === first.lotId);
   const names = [...new Set(listings.flatMap((one) => held.get(one)!))];
   const roots = [...new Set(listings.filter(isUnderLien).map(({ root }) => root))];
@@ -114,9 +120,18 @@ async function compareIntake(chain: OperatorsChain, intake: Intake): Promise<Tex
   );
 }
 
+/** The listings of a survey, without the plain lots of which `pick` takes no GPU. Some of those have no known list. */
+async function narrow(chain: ListedChain, survey: Survey, pick: (board: Board) => string | undefined) {
+  const { namesIn, unknown } = await searchLists(chain, survey.plainLots, pick);
+  const sharing: PlainLot[] = [];
+  for (const lot of survey.plainLots) if (((await namesIn(lot))?.size ?? 0) > 0) sharing.push(lot);
+  return { listings: await survey.listingsWith(sharing), uncompared: [...unknown] };
+}
+
 /** The places of the GPUs that come in, by each name. Those that stay are left out, so a copy cannot block a repair. */
-async function comingPlaces({ boardsOf }: ListedChain, { gpus }: Intake, present: Listing | undefined) {
-  const staying = new Set((present && (await boardsOf?.(present.root)))?.map(({ name }) => name));
+async function comingPlaces({ contracts, boardsOf }: ListedChain, { gpus, lotId }: Intake) {
+  const present = lotId === undefined ? undefined : await contracts.registry.lot(lotId);
+  const staying = new Set((present && (await boardsOf?.(present.identityRoot as Hex)))?.map(({ name }) => name));
   const places = new Map<string, number>();
   for (const [place, given] of gpus.entries()) {
     const names = given.map(canonicalDeviceName);
@@ -158,11 +173,13 @@ interface Comparison {
 export async function compareLot(given: ListedChain, check: LotCheck): Promise<Comparison> {
   const { lotId, purpose, boards, seen = [], withClaims = false } = check;
   const timeOf = blockTimesOf(given.provider);
-  const counting = await stillCounting(await readListings(given), timeOf);
+  const { listings: found, uncompared } =
+    purpose === "bond" ? await listingsAround(given, lotId) : { listings: await readListings(given), uncompared: [] };
+  const counting = await stillCounting(found, timeOf);
   const own = counting.filter((one) => one.lotId === lotId);
   const others = counting.filter((one) => one.lotId !== lotId && (one.mayHaveEvidence || (withClaims && isInUse(one))));
   const hadEvidence = own.some(({ mayHaveEvidence }) => mayHaveEvidence);
-  if (others.length === 0) return { warnings: [], others, unknown: [], hadEvidence };
+  if (others.length === 0) return { warnings: WORDS.unknown(uncompared), others, unknown: [], hadEvidence };
   const presentRoot = own.find(isInUse)?.root;
   const ownBoardsOf = onceByRoot(async (root) => boards ?? (await given.boardsOf?.(root)));
   const present = purpose === "attest" && presentRoot !== undefined ? await ownBoardsOf(presentRoot) : undefined;
@@ -209,11 +226,28 @@ export async function compareLot(given: ListedChain, check: LotCheck): Promise<C
   const sharing = others.filter(({ root, wasAttested }) => wasAttested && sharedByRoot.has(root));
   await demandNotTaken(chain, lotId, new Map(sharing.map((one) => [one, sharedByRoot.get(one.root)!])));
   return {
-    warnings: [...warnings.values(), ...WORDS.unknown([...unknown])],
+    warnings: [...warnings.values(), ...WORDS.unknown([...unknown, ...uncompared])],
     others,
     unknown: [...unknown],
     hadEvidence,
   };
+}
+
+/** The listings that can matter to a lot's operator, and the lists that were left out without a comparison. */
+async function listingsAround(chain: ListedChain, lotId: bigint) {
+  const survey = await surveyLots(chain, { lotId });
+  const listings = await survey.listingsWith([]);
+  if (survey.plainLots.length === 0) return { listings, uncompared: [] };
+  const own = await stillCounting(
+    listings.filter((one) => one.lotId === lotId),
+    blockTimesOf(chain.provider),
+  );
+  const ownLists = { ...chain, boardsOf: onceByRoot(async (root) => await chain.boardsOf?.(root)) };
+  const registered = await registeredNames(ownLists, own);
+  if (registered.size === 0) return { listings, uncompared: own };
+  const { unknown } = await searchLists(ownLists, own, () => undefined);
+  const found = await narrow(chain, survey, ({ name }) => registered.get(name));
+  return { listings: found.listings, uncompared: [...unknown, ...found.uncompared] };
 }
 
 /** The name under which a lot registered each GPU, by all names of that GPU. */
@@ -264,11 +298,12 @@ const OUTCOMES: Readonly<Record<string, Outcome>> = {
   Registry_Unattested: "spared",
 };
 
-/** Asks the contracts. The keys of all hosts are read only if there is something to try. */
-function proofTrials({ contracts, boardsOf }: ListedChain): (overlap: Overlap) => Promise<Outcome> {
-  let keyHashes: ReturnType<typeof nodeKeyHashes> | undefined;
+/** Asks the contracts. The hosts' keys are read only if there is something to try. */
+function proofTrials(chain: ListedChain): (overlap: Overlap) => Promise<Outcome> {
+  const { contracts, boardsOf, hostKeys = openHostKeys(chain) } = chain;
   const devicesOf = onceByRoot(async (root) => {
-    const [boards, known] = [await boardsOf?.(root), await (keyHashes ??= nodeKeyHashes(contracts.registry))];
+    const boards = await boardsOf?.(root);
+    const known = await hostKeys.hashesOf(boards ?? []);
     return boards && devicesUnder(root, boards, (nodeId) => known.get(nodeId));
   });
   return async ({ sides, names }) => {
@@ -286,6 +321,6 @@ function proofTrials({ contracts, boardsOf }: ListedChain): (overlap: Overlap) =
 }
 
 function unlessNoEvents(error: unknown): undefined {
-  if (error instanceof Refusal ? error.code !== "Enrol_NoEvents" : missingHistoryIn(error) === undefined) throw error;
+  if (missingHistoryIn(error) === undefined && nodeErrorOf(error)?.kind !== "rejected") throw error;
   return undefined;
 }

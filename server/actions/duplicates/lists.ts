@@ -1,58 +1,59 @@
 import type { Log, Provider } from "ethers";
 
-import {
-  LISTING_EVENTS,
-  listingsIn,
-  onceByRoot,
-  type Listing,
-  type ListingEvent,
-  type NamesIn,
-} from "../../audit/listings.ts";
+import { LISTING_EVENTS, listingsIn, onceByRoot, type Listing, type ListingEvent } from "../../audit/listings.ts";
+import type { Hex } from "../../protocol/bytes.ts";
 import { MissingHistory } from "../../protocol/history.ts";
+import { searchedLogs } from "../../protocol/searches.ts";
 import type { Board } from "../../protocol/telemetry/boardNames.ts";
 import type { ActionContext } from "../action.ts";
-import { eachRange } from "../operator/events.ts";
+import type { HostKeys } from "../operator/hostKeys.ts";
 
 // Reads the lots' listings from a node, and their GPUs from the published lists.
 
-export interface ListedChain extends Pick<ActionContext, "provider" | "contracts" | "boardsOf" | "searchesAllEvents"> {
+export interface ListedChain extends Pick<ActionContext, "provider" | "contracts" | "boardsOf"> {
   readonly deployment: { readonly startBlock: number };
+  /** The keys that one check shares between its steps. */
+  readonly hostKeys?: HostKeys;
 }
 
 const AT_ONCE = 8;
-/** A node without a limit on ranges needs about twenty. One that gives ten blocks at a time needs thousands a day. */
-const MAX_SEARCH_COUNT = 200;
 
-/** Visits the registry's events of some kinds, the oldest first. */
-export async function eachRegistryLog(
-  chain: ListedChain,
-  topicHashes: string[],
-  expectedCount: bigint,
-  visit: (log: Log) => void,
+type EventName = (typeof LISTING_EVENTS)[number] | "AttestationVoided";
+
+/** A search for the registry's events of some kinds. `lotTopic` limits it to some lots. */
+export function registryFilter(
+  { contracts: { registry } }: ListedChain,
+  names: readonly EventName[],
+  lotTopic: string[] | null = null,
 ) {
-  const filter = { address: chain.contracts.registry.target, topics: [topicHashes] };
-  const read = async (fromBlock: number, toBlock: number) => {
-    const logs = await chain.provider.getLogs({ ...filter, fromBlock, toBlock });
-    for (const log of logs) visit(log);
-    return logs.length;
-  };
-  const maxSearchCount = chain.searchesAllEvents === true ? Infinity : MAX_SEARCH_COUNT;
-  await eachRange(chain, read, { maxSearchCount, expectedCount: Number(expectedCount) });
+  const kinds = names.map((name) => registry.interface.getEvent(name).topicHash);
+  return { address: registry.target as string, topics: lotTopic === null ? [kinds] : [kinds, lotTopic] };
 }
 
-/** Every listing that any lot has had. The number of requests does not grow with the lots. */
-export async function readListings(chain: ListedChain): Promise<Listing[]> {
-  const { interface: abi, lotCount } = chain.contracts.registry;
-  const knownCount = await lotCount();
-  const fragments = new Map(LISTING_EVENTS.map((name) => abi.getEvent(name)).map((one) => [one.topicHash, one]));
-  const events: ListingEvent[] = [];
-  await eachRegistryLog(chain, [...fragments.keys()], knownCount, ({ topics, data, blockNumber: block }) => {
+export function decodeListingEvents({ contracts: { registry } }: ListedChain, logs: readonly Log[]): ListingEvent[] {
+  const abi = registry.interface;
+  const names: EventName[] = [...LISTING_EVENTS, "AttestationVoided"];
+  const fragments = new Map(names.map((name) => abi.getEvent(name)).map((one) => [one.topicHash, one]));
+  return logs.map(({ topics, data, blockNumber: block }) => {
     const fragment = fragments.get(topics[0]!)!;
-    events.push({ name: fragment.name, args: abi.decodeEventLog(fragment, data, topics).toObject(), block });
+    return { name: fragment.name, args: abi.decodeEventLog(fragment, data, topics).toObject(), block };
   });
-  if (events.filter(({ name }) => name === "LotRegistered").length < knownCount)
+}
+
+/** Every listing that any lot has had, for an auditor. It takes no hints, because no view shows revoked evidence. */
+export async function readListings(chain: ListedChain): Promise<Listing[]> {
+  const { registry } = chain.contracts;
+  const lotCount = await registry.lotCount();
+  const countIn = (logs: readonly Log[], ...names: EventName[]) => {
+    const kinds = registryFilter(chain, names).topics[0]!;
+    return logs.filter(({ topics }) => kinds.includes(topics[0]!)).length;
+  };
+  const isAll = async (logs: readonly Log[], at: { blockTag: number }) =>
+    countIn(logs, "LotRegistered", "DevicesSwapped") >= (await registry.rootCount(at));
+  const logs = await searchedLogs(chain, registryFilter(chain, LISTING_EVENTS), isAll);
+  if (countIn(logs, "LotRegistered") < lotCount)
     throw new MissingHistory("it does not give the events that registered the lots");
-  return listingsIn(events);
+  return listingsIn(decodeListingEvents(chain, logs));
 }
 
 /** The time of a block. One that the node lacks must not pass as old. */
@@ -68,17 +69,17 @@ export function blockTimesOf(provider: Provider): (block: number | "latest") => 
  * Fetches these lists, and earlier ones when `namesIn` is asked for them. Of each it keeps only the names that `pick`
  * returns. `unknown` collects the lists that no source has.
  */
-export async function searchLists(
+export async function searchLists<List extends { readonly root: Hex }>(
   { boardsOf }: Pick<ListedChain, "boardsOf">,
-  listings: readonly Listing[],
+  listings: readonly List[],
   pick: (board: Board) => string | undefined,
-): Promise<{ readonly namesIn: NamesIn; readonly unknown: ReadonlySet<Listing> }> {
-  const unknown = new Set<Listing>();
+) {
+  const unknown = new Set<List>();
   const namesUnder = onceByRoot(async (root) => {
     const boards = await boardsOf?.(root);
     return boards && new Set(boards.flatMap((board) => pick(board) ?? []));
   });
-  const namesIn: NamesIn = async (listing) => {
+  const namesIn = async (listing: List) => {
     const names = await namesUnder(listing.root);
     if (names === undefined) unknown.add(listing);
     return names;

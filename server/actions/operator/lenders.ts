@@ -1,56 +1,81 @@
-import { isAddress, ZeroAddress } from "ethers";
+import { getAddress, getCreateAddress, isAddress, ZeroAddress } from "ethers";
 
+import type { FacilityCreatedEvent } from "../../../types/facility/Facilities.ts";
 import { isOlder } from "../../older/marks.ts";
 import type { Advance } from "../../schemas/operators.ts";
 import { countryText } from "../../protocol/bytes.ts";
+import { answerOr } from "../../protocol/contracts.ts";
 import { facilityNameOf } from "../../protocol/deal.ts";
 import { advanceOf, type Lender } from "../../model/financing/advance.ts";
 import { newestMeterOf } from "../../model/financing/covenants.ts";
+import { MissingHistory } from "../../protocol/history.ts";
 import { demand } from "../../protocol/refusal.ts";
+import { hintedEvents } from "../../protocol/searches.ts";
 import { chainTimeAt, type ActionContext } from "../action.ts";
-import { eachRange, type EventSource } from "./events.ts";
+import type { EventSource } from "./events.ts";
 
 // The facilities that can lend on a lot, and how people name them.
 
 /** All facilities, as the events of their creation have them. */
 export async function lendersOf(context: EventSource): Promise<Lender[]> {
   const { facilities } = context.contracts;
-  const lenders: Lender[] = [];
-  await eachRange(context, async (from, to) => {
-    const events = await facilities.queryFilter(facilities.filters.FacilityCreated(), from, to);
-    for (const { args } of events) {
-      const { sponsor, asset, advanceBps, minEvidenceClass, initialReserveAssets, classes, covenants } = args.settings;
-      const name = facilityNameOf([...classes].map((one) => one.name));
-      const countries = [...covenants.countries].map(countryText);
-      lenders.push({
-        address: args.facility,
-        name,
-        sponsor,
-        asset,
-        advanceBps,
-        minEvidenceClass,
-        initialReserveAssets,
-        countries,
-      });
-    }
-    return events.length;
-  });
-  return lenders;
+  const events = await hintedEvents(context, facilities, facilities.filters.FacilityCreated(), (found, at) =>
+    hasCreatedOnly(
+      context,
+      found.reduce((sum, { args }) => sum + 1 + args.classTokens.length, 0),
+      at,
+    ),
+  );
+  return events.map(({ args }) => lenderIn(args));
 }
 
-/** The facility at an address with its checksum; undefined for any other account. */
+/**
+ * Whether the factory has created no more than this many facilities and class tokens. Each takes one of its nonces. A
+ * visitor's node does not tell nonces, so this looks for code at the addresses that follow from the next ones.
+ */
+async function hasCreatedOnly(
+  { provider, contracts, deployment }: EventSource,
+  count: number,
+  at: { blockTag: number },
+) {
+  // The factory's constructor creates two contracts. That of an older factory creates none.
+  const firstNonce = (await answerOr(contracts.facilities.currencies(), undefined)) === undefined ? 1 : 3;
+  // A facility can lie at a spare address, but a token cannot, and each facility is followed by at least two.
+  const codeAt = (nonce: number) =>
+    provider.getCode(getCreateAddress({ from: deployment.addresses.facilities, nonce }), at.blockTag);
+  const codes = await Promise.all([0, 1].map((further) => codeAt(firstNonce + count + further)));
+  return codes.every((code) => code === "0x");
+}
+
+function lenderIn({ facility: address, settings }: FacilityCreatedEvent.OutputObject): Lender {
+  const { sponsor, asset, advanceBps, minEvidenceClass, initialReserveAssets, classes, covenants } = settings;
+  const name = facilityNameOf([...classes].map((one) => one.name));
+  const countries = [...covenants.countries].map(countryText);
+  return { address, name, sponsor, asset, advanceBps, minEvidenceClass, initialReserveAssets, countries };
+}
+
+/** The facility at an address; undefined for any other account. */
 export async function lenderAt(context: EventSource, account: string): Promise<Lender | undefined> {
-  return (await lendersOf(context)).find(({ address }) => address === account);
+  const { facilities } = context.contracts;
+  if (!(await facilities.isFacility(account))) return undefined;
+  const [created] = await hintedEvents(
+    context,
+    facilities,
+    facilities.filters.FacilityCreated(account),
+    async (found, at) => found.length > 0 || !(await facilities.isFacility(account, at)),
+  );
+  if (created === undefined) throw new MissingHistory("it does not give the event that created the facility");
+  return lenderIn(created.args);
 }
 
 /** The facility with an address or a name, or the only one in the deployment file. `hint` ends the refusal. */
 export async function lenderNamed(context: EventSource, given: string | undefined, hint = ""): Promise<Lender> {
-  const lenders = await lendersOf(context);
   const { facilities } = context.deployment;
   const wanted = (given ?? (facilities.length === 1 ? facilities[0]!.address : "")).toLowerCase();
-  const [found, ...others] = lenders.filter(({ address, name }) =>
-    isAddress(wanted) ? address.toLowerCase() === wanted : name.toLowerCase() === wanted,
-  );
+  const addressed = isAddress(wanted) ? await lenderAt(context, getAddress(wanted)) : undefined;
+  if (addressed !== undefined) return addressed;
+  const lenders = await lendersOf(context);
+  const [found, ...others] = lenders.filter(({ name }) => !isAddress(wanted) && name.toLowerCase() === wanted);
   const known = lenders.map(({ name, address }) => `${name} (${address})`).join(", ");
   demand(found !== undefined && others.length === 0, "Invest_UnknownFacility", {
     en: `Name one facility: ${known || "there is none yet"}.${hint}`,

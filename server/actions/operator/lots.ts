@@ -5,7 +5,6 @@ import type { Hex } from "../../protocol/bytes.ts";
 import { REPLACEMENT_FAULT_WORDS, replaceBoard, type ReplacedRow } from "../../protocol/hardware/replacement.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import { namesOf, type Board } from "../../protocol/telemetry/boardNames.ts";
-import type { KnownNode } from "../../protocol/telemetry/enrolment.ts";
 import { namedIdentityRoot } from "../../protocol/telemetry/identityTree.ts";
 import { demandTyped } from "../../wording/typed.ts";
 import { typedDayStart } from "../../wording/typedTime.ts";
@@ -14,7 +13,8 @@ import { demandFreeAgain, demandFreeGpus } from "../duplicates/check.ts";
 import { optional, wholeField } from "../fields.ts";
 import { time } from "../figures.ts";
 import { assetsField, bothLanguages, inCents, finalEffect } from "./amounts.ts";
-import { liveLotWith, registeredId } from "./events.ts";
+import { registeredId } from "./events.ts";
+import { liveLotWith } from "./registered.ts";
 
 // What an operator can change about a registered lot: a board, a wrong cost or day, or its end.
 
@@ -199,15 +199,17 @@ export interface Replacing {
   /** The lot's boards before the replacement, and the root under which they are published. */
   readonly before: readonly Board[];
   readonly formerRoot: string;
-  /** The nodes of the site's operator. */
-  readonly nodes: ReadonlyMap<Hex, KnownNode>;
+  /** The hashes of the keys of the boards' hosts, by node id. */
+  readonly keyHashes: ReadonlyMap<bigint, Hex>;
 }
 
 /** Replaces one board: a swap to the root that differs in one leaf. The caller publishes the new identities. */
-export async function planReplacement(context: ActionContext, { lotId, row, before, formerRoot, nodes }: Replacing) {
+export async function planReplacement(
+  context: ActionContext,
+  { lotId, row, before, formerRoot, keyHashes }: Replacing,
+) {
   const { registry } = context.contracts;
   const lot = await ownLot(context, lotId);
-  const keyHashes = new Map([...nodes].map(([keyHash, { nodeId }]) => [nodeId, keyHash]));
   const rootOf = (boards: readonly Board[]) =>
     namedIdentityRoot(boards, (nodeId) => {
       const keyHash = keyHashes.get(nodeId);

@@ -1,17 +1,25 @@
+import { zeroPadValue, type Log } from "ethers";
+
 import { lotPriceOf, type FacilityRecord, type PriceQuestion } from "../../model/financing/price.ts";
 import { isOlder } from "../../older/marks.ts";
 import type { LotPrice, Price } from "../../schemas/price.ts";
 import { utcDayText } from "../../protocol/calendar.ts";
 import { jsonFields, type EventArgs } from "../../protocol/eventJson.ts";
+import { MissingHistory } from "../../protocol/history.ts";
+import { hintedLogs } from "../../protocol/searches.ts";
 import { advanceOf, type Lender } from "../../model/financing/advance.ts";
 import { PRICE_WORDS, priceWarnings, type PriceFormatter } from "../../wording/priceWords.ts";
 import type { Unit } from "../../wording/refusals/telling.ts";
 import { chainTimeAt, type ActionContext, type Effect } from "../action.ts";
 import { amount, figureText, percent, time, type Language, type Text } from "../figures.ts";
+import { pledgedLots } from "../pledgedLots.ts";
 import { bothLanguages } from "./amounts.ts";
-import { eachRange, type EventSource } from "./events.ts";
+import type { EventSource } from "./events.ts";
 
 // What a pledge would cost a lot's operator, for a command and for the preview of an offer.
+
+/** Asking this many lots whether they are pledged takes fewer requests than finding the last report. */
+const SCANNED_LOT_COUNT = 5_000n;
 
 /** Computes the price from the chain alone. */
 export async function priceNow(chain: EventSource, lender: Lender, question: PriceQuestion): Promise<LotPrice> {
@@ -23,28 +31,25 @@ export async function priceNow(chain: EventSource, lender: Lender, question: Pri
   return await lotPriceOf(contracts, { ...record, ...version, advance, nowAt }, question);
 }
 
+/** What a facility was created with, and its lots: those that it lists, or else those that are pledged to it. */
 export async function recordOf(chain: EventSource, address: string): Promise<FacilityRecord> {
   const { facilities } = chain.contracts;
-  const { filters } = facilities;
-  const facility = chain.contracts.facility(address);
-  let record: FacilityRecord | undefined;
-  const createdIn = async (from: number, to: number) => {
-    const [created] = await facilities.queryFilter(filters.FacilityCreated(address), from, to);
-    if (created === undefined) return undefined;
-    const [dates] = await facilities.queryFilter(filters.DatesSet(address), from, to);
-    const listed = await facilities.queryFilter(filters.LotListed(address), from, to);
-    const fields: unknown = jsonFields(created.fragment.inputs, created.args);
-    const { settings } = fields as EventArgs<"facilities", "FacilityCreated">;
-    return { settings, datesAt: [...(dates?.args.datesAt ?? [])], lotIds: listed.map(({ args }) => args.lotId) };
-  };
-  await eachRange(chain, async (from, to) => {
-    record ??= await createdIn(from, to);
-    if (record === undefined) return 0;
-    const pledged = await facility.queryFilter(facility.filters.Pledged(), from, to);
-    record = { ...record, lotIds: [...record.lotIds, ...pledged.map(({ args }) => args.lotId)] };
-    return pledged.length;
-  });
-  return record!;
+  const abi = facilities.interface;
+  const kinds = (["FacilityCreated", "DatesSet", "LotListed"] as const).map((name) => abi.getEvent(name).topicHash);
+  const filter = { address: facilities.target as string, topics: [kinds, [zeroPadValue(address, 32)]] };
+  // One transaction emits all three kinds, so the block of the creation has the others.
+  const isAll = async (found: readonly Log[], at: { blockTag: number }) =>
+    found.length > 0 || !(await facilities.isFacility(address, at));
+  const events = (await hintedLogs(chain, filter, isAll)).map((log) => abi.parseLog(log)!);
+  const named = (name: string) => events.filter((event) => event.name === name);
+  const [[created], [dates]] = [named("FacilityCreated"), named("DatesSet")];
+  if (created === undefined) throw new MissingHistory("it does not give the event that created the facility");
+  const fields: unknown = jsonFields(created.fragment.inputs, created.args);
+  const { settings } = fields as EventArgs<"facilities", "FacilityCreated">;
+  // A facility that lists lots takes no others.
+  const listedIds = named("LotListed").map(({ args }) => args["lotId"] as bigint);
+  const lotIds = listedIds.length > 0 ? listedIds : await pledgedLots(chain.contracts, SCANNED_LOT_COUNT)(address);
+  return { settings, datesAt: [...((dates?.args["datesAt"] ?? []) as bigint[])], lotIds };
 }
 
 export function priceFormatter(unit: Unit, language: Language = "en"): PriceFormatter {

@@ -6,7 +6,8 @@ import { countryCodeOf, countryName } from "../../wording/countries.ts";
 import { defineAction, stepOf, type Field } from "../action.ts";
 import { switchField } from "../fields.ts";
 import { bothLanguages } from "./amounts.ts";
-import { registeredId, siteAt } from "./events.ts";
+import { registeredId } from "./events.ts";
+import { siteAt } from "./registered.ts";
 
 const MAX_ZONE_BYTES = 31;
 

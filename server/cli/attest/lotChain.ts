@@ -2,9 +2,11 @@ import type { Block } from "ethers";
 
 import { demandReportRoom } from "../../actions/auditor/reportRoom.ts";
 import { compareRegistration, type Vouching } from "../../actions/auditor/vouching.ts";
+import { nodeKeys } from "../../audit/lotRecord.ts";
 import { feeRulesOf } from "../../chain/fees.ts";
 import { connectFirst } from "../../chain/provider.ts";
 import { Failure } from "../../base/failure.ts";
+import { accountIndex, catchUp } from "../accountIndex.ts";
 import { ReplacingSigner } from "../replacingSigner.ts";
 import { openSigner } from "../../keys/signer.ts";
 import type { Seen } from "../../audit/inventory.ts";
@@ -79,17 +81,17 @@ export async function openLotChain(options: AttestOptions): Promise<LotChain | u
     provider.destroy();
   };
   try {
+    await catchUp(provider, deployment.chainId);
+    const index = signer && (await accountIndex(provider, deployment.chainId, signer.address));
     const contracts = contractsAt(
       deployment.addresses,
-      signer === undefined ? provider : new ReplacingSigner(signer, provider, feeRulesOf(config)),
+      signer === undefined ? provider : new ReplacingSigner(signer, provider, feeRulesOf(config), index?.lastSent),
     );
     // Read before anything is checked: if something changes after this, the registry refuses the attestation.
     const changeCount = await answerOr(contracts.registry.changeCount(lotIdOf(options)), undefined);
-    // The registry stores only the hashes of its nodes' keys. The keys themselves are in its events.
-    const events = await contracts.registry.queryFilter(contracts.registry.filters.NodeRegistered());
-    const points = new Map(events.map(({ args }) => [args.nodeId, { x: args.publicX as Hex, y: args.publicY as Hex }]));
-    const newest = await provider.getBlock("latest");
     const [chain, lotId] = [{ deployment, provider, contracts }, lotIdOf(options)];
+    const points = await nodeKeys(chain);
+    const newest = await provider.getBlock("latest");
     return {
       contracts,
       startBlock: deployment.startBlock,
@@ -170,6 +172,9 @@ export async function sendAttestation(
   seen: Seen | undefined,
 ): Promise<string> {
   const { attest, renew, attestSeen, renewSeen } = registry;
-  if (seen === undefined) return (await send(withInventory ? attest(...attestation) : renew(...attestation))).hash;
-  return (await send(withInventory ? attestSeen(...attestation, seen) : renewSeen(...attestation, seen))).hash;
+  const receipt = await (seen === undefined
+    ? send(withInventory ? attest(...attestation) : renew(...attestation))
+    : send(withInventory ? attestSeen(...attestation, seen) : renewSeen(...attestation, seen)));
+  if (registry.runner instanceof ReplacingSigner) registry.runner.noteMined(receipt);
+  return receipt.hash;
 }

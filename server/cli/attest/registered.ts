@@ -70,13 +70,7 @@ async function requireAlone(
     reasons.set(root, boards);
     return await further?.(root, (named) => namedIdentityRoot(named, keyHashOf) === root);
   };
-  const chain = {
-    contracts,
-    provider: registry.runner!.provider!,
-    deployment: { startBlock },
-    boardsOf,
-    searchesAllEvents: true,
-  };
+  const chain = { contracts, provider: registry.runner!.provider!, deployment: { startBlock }, boardsOf };
   const check = { lotId, purpose: "attest", boards: devices, withClaims: true } as const;
   const { warnings, others, unknown, hadEvidence } = await compareLot(chain, check).catch(throwInWords);
 

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync } from "node:fs";
 import { basename, join } from "node:path";
 
 import { givesRoot } from "../../actions/duplicates/verified.ts";
-import { readNodes } from "../../actions/operator/events.ts";
+import { openHostKeys } from "../../actions/operator/hostKeys.ts";
 import { replaceFileSync } from "../../base/disk.ts";
 import { Failure } from "../../base/failure.ts";
 import { AGENT_PLACES, AGENT_SETTINGS, agentEnvironment } from "../../protocol/agentSettings.ts";
@@ -58,10 +58,9 @@ export async function writeAgentFiles(given: AgentFiles): Promise<string> {
 /** The GPUs of a lot, from the first source whose list gives the root that the registry has. */
 export async function registeredBoards(context: ChainContext, lotId: bigint): Promise<readonly Board[]> {
   const { registry } = context.contracts;
-  const { identityRoot, siteId } = await registry.lot(lotId);
-  const nodes = await readNodes(context, (await registry.sites(siteId)).operator);
-  const keyHashes = new Map([...nodes].map(([keyHash, { nodeId }]) => [nodeId, keyHash]));
-  const boards = await context.boardsOf?.(identityRoot as Hex, (found) => givesRoot(found, identityRoot, keyHashes));
+  const { identityRoot } = await registry.lot(lotId);
+  const hostKeys = openHostKeys(context);
+  const boards = await context.boardsOf?.(identityRoot as Hex, (found) => givesRoot(found, identityRoot, hostKeys));
   if (boards === undefined)
     throw new Failure(
       "Operator_NoIdentities",

@@ -1,6 +1,6 @@
 import type { LateStep } from "../../actions/action.ts";
 import { givesRoot } from "../../actions/duplicates/verified.ts";
-import { readNodes } from "../../actions/operator/events.ts";
+import { openHostKeys } from "../../actions/operator/hostKeys.ts";
 import { ownLot, planReplacement, PUBLISH } from "../../actions/operator/lots.ts";
 import { Failure } from "../../base/failure.ts";
 import type { Hex } from "../../protocol/bytes.ts";
@@ -27,23 +27,20 @@ type Handing = Pick<HandOver, "oracles" | "isPrivateAllowed" | "onProgress">;
 export async function replace(context: VerbContext, options: Replacing, handing: Handing): Promise<VerbResult> {
   const { lot: lotId, old, uuid = "", serial = "", publish: folder } = options;
   requireReachable(handing.oracles, handing.isPrivateAllowed);
-  const { siteId, identityRoot: formerRoot } = await ownLot(context, lotId);
-  const nodes = await readNodes(context, (await context.contracts.registry.sites(siteId)).operator);
-  const keyHashes = new Map([...nodes].map(([keyHash, { nodeId }]) => [nodeId, keyHash]));
+  const { identityRoot: formerRoot } = await ownLot(context, lotId);
+  const hostKeys = openHostKeys(context);
   // If no source has the right list, the plan says what is wrong with the one in the folder.
   const before =
-    (await context.boardsOf?.(formerRoot as Hex, (found) => givesRoot(found, formerRoot, keyHashes))) ??
+    (await context.boardsOf?.(formerRoot as Hex, (found) => givesRoot(found, formerRoot, hostKeys))) ??
     (await keptBoards(folder, formerRoot as Hex));
   if (before === undefined)
     throw new Failure(
       "Operator_NoIdentities",
       `the lot's identities (${formerRoot}) are not below ${folder}; name their folder with --publish, or an oracle that has them with --oracles`,
     );
-  const replacing = { lotId, row: { old, uuid, serial }, before, formerRoot, nodes };
-  const { plan, boards, board, identityRoot } = await planReplacement(
-    { ...context, searchesAllEvents: true },
-    replacing,
-  );
+  const keyHashes = await hostKeys.hashesOf(before);
+  const replacing = { lotId, row: { old, uuid, serial }, before, formerRoot, keyHashes };
+  const { plan, boards, board, identityRoot } = await planReplacement(context, replacing);
   // The identities are on the disk before the chain has their root.
   const keep: LateStep = {
     label: { en: `Write the new identities to ${folder}`, ja: `新しい識別子を${folder}に保存` },

@@ -91,7 +91,7 @@ describe("A GPU that another lot lists", function () {
       await send(as(w.cast.equity).takeLien(lot));
     },
     release: (lot) => send(as(w.cast.equity).releaseLien(lot)),
-    strike: async (lot) => send(as(w.cast.admin).strikeRoot(lot, (await rootsOfLot(ownerOf(lot), BigInt(lot)))[0]!)),
+    strike: async (lot) => send(as(w.cast.admin).strikeRoot(lot, (await rootsOfLot(context, BigInt(lot)))[0]!)),
     wait: async (dayCount) => {
       await w.provider.send("evm_mine", [(await headAt(w.provider)) + dayCount * DAY]);
     },
@@ -104,7 +104,7 @@ describe("A GPU that another lot lists", function () {
   async function isProvable(): Promise<boolean> {
     const devicesOf = (root: Hex) => Promise.resolve(identified(lists.get(root)!, new Map([[1n, KEY_HASH]]))!);
     const staysIn = async (lotId: bigint) => {
-      const roots = await rootsOfLot(context.contracts.registry, lotId);
+      const roots = await rootsOfLot(context, lotId);
       return await Promise.all(
         roots.map(async (root, at) =>
           stayOf(identifiedLeaf(lotId, await devicesOf(root), 0), roots.slice(0, at), devicesOf),
@@ -255,7 +255,11 @@ describe("A GPU that another lot lists", function () {
   it("is never passed as clean without the lists or the events", async () => {
     await play("attest 1");
     const withheld = await rootOf(1);
-    const provider = { getBlockNumber: () => w.provider.getBlockNumber(), getLogs: () => Promise.resolve([]) };
+    const provider = {
+      getBlockNumber: () => w.provider.getBlockNumber(),
+      getBlock: (tag: number) => w.provider.getBlock(tag),
+      getLogs: () => Promise.resolve([]),
+    };
     for (const chain of [
       { ...context, boardsOf: undefined },
       { ...context, boardsOf: (root: Hex) => Promise.resolve(root === withheld ? undefined : lists.get(root)) },
@@ -319,22 +323,16 @@ describe("A GPU that another lot lists", function () {
     expect((await run("operator rebond --lot 2")).said).to.contain("Operator_Duplicate");
   });
 
-  it("is not searched for without end on a node that gives ten blocks at a time", async () => {
+  it("is not passed as clean at a node that refuses every search", async () => {
     await play("attest 1");
-    const head = await w.provider.getBlockNumber();
-    let searchCount = 0;
+    const error = { code: -32_601, message: "the method eth_getLogs does not exist" };
     const provider = {
-      getBlockNumber: () => Promise.resolve(head + 43_200),
-      async getLogs(filter: Filter & { fromBlock: number; toBlock: number }) {
-        searchCount++;
-        if (filter.toBlock - filter.fromBlock >= 10) throw new Error("the range is too long");
-        return filter.fromBlock > head
-          ? []
-          : await w.provider.getLogs({ ...filter, toBlock: Math.min(head, filter.toBlock) });
-      },
+      getBlockNumber: () => w.provider.getBlockNumber(),
+      getBlock: (tag: number) => w.provider.getBlock(tag),
+      getLogs: () => Promise.reject(makeError("could not coalesce error", "UNKNOWN_ERROR", { error })),
     } as unknown as Provider;
-    expect([await checked("bond", { ...context, provider }), searchCount]).to.deep.equal(["warns", 200]);
-    expect(await intake({ ...context, provider, searchesAllEvents: true })).to.equal("refuses");
+    const chain = { ...context, provider };
+    expect([await intake(chain), await checked("bond", chain)]).to.deep.equal(["warns", "warns"]);
   });
 
   it("is not passed as clean by a list that omits it, or that cannot be verified", async () => {
@@ -343,6 +341,7 @@ describe("A GPU that another lot lists", function () {
     const { topicHash } = context.contracts.registry.interface.getEvent("NodeRegistered");
     const provider = {
       getBlockNumber: () => w.provider.getBlockNumber(),
+      getBlock: (tag: number) => w.provider.getBlock(tag),
       getLogs: async (filter: Filter) =>
         (await w.provider.getLogs(filter)).filter(({ topics }) => topics[0] !== topicHash),
     } as unknown as Provider;

@@ -79,7 +79,6 @@ export const HARDWARE = {
   Enrol_OtherCount: "A swap cannot change the size of a lot. Give a list of exactly {gpuCount}, or register a new lot.",
   Enrol_NotAnnounced:
     "The transaction's receipt lacks the event of the registration. Check with `rackbond operator status` what was registered before you repeat it.",
-  Enrol_NoEvents: "The chain node does not return the events of block {blockNumber}. Use a node that keeps old logs.",
   Enrol_NodeRevoked:
     "The key of {hostname} was revoked and cannot be used again. Create a new key on that host, and enrol it.",
   Host_NotOwnNode: "Node {nodeId} does not belong to this operator.",

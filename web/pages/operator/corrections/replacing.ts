@@ -27,7 +27,7 @@ export async function planReplacing(context: ActionContext, lotId: bigint, row: 
     row,
     before,
     formerRoot,
-    nodes,
+    keyHashes: new Map([...nodes].map(([keyHash, { nodeId }]) => [nodeId, keyHash])),
   });
   const publish: LateStep = {
     label: PUBLISH,
