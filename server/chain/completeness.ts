@@ -6,6 +6,7 @@ import type { CallProvider } from "./contractCalls.ts";
 import { contractsAfter } from "./contractsAt.ts";
 import { differenceIn, talliesOf } from "./counters.ts";
 import { blocksDownFrom, headBlock, type BlockRow } from "./events.ts";
+import { blockCountIn } from "./logs.ts";
 
 // Finds out whether stored events are missing, and looks for them. The search only adds events, so a node that has pruned
 // its history cannot make a database worse. It goes backwards from the head, because most holes are recent.
@@ -42,11 +43,20 @@ const PAGED = { everyMs: 300_000, everyCount: 6 };
 /** A turn searches for about this time. */
 const SEARCH_MS = 5_000;
 const FIRST_RANGE_COUNT = 1_000n;
-const MOST_RANGE_COUNT = 100_000n;
+/** A range is held in memory. Most of it is reports, which come every hour: those of 350 lots take 150 MB a month. */
+const MOST_RANGE_SEC = 30 * 86_400;
+/** A local chain jumps in time, and its ranges must not shrink for that. */
+const LEAST_MOST_COUNT = 100_000;
 /** The pause after a search in vain doubles up to this. */
 const LAST_PAUSE_MS = 6 * 3_600_000;
 /** The most turns that are left out after the node has not answered a comparison. */
 const UNANSWERED_COUNT = 8;
+
+/** The most blocks that are read together, on a chain that is as fast as it was between two blocks. */
+export function mostRangeCount(from: BlockRow, to: BlockRow): number {
+  const blockSec = Number(to.time - from.time) / Math.max(1, Number(to.number - from.number));
+  return Math.max(LEAST_MOST_COUNT, blockCountIn(MOST_RANGE_SEC, blockSec));
+}
 
 export function openCompleteness({ store, provider, deployment, mend, log }: CompletenessOptions): Completeness {
   let compared: BlockRow | undefined;
@@ -100,6 +110,8 @@ export function openCompleteness({ store, provider, deployment, mend, log }: Com
   /** Goes on with the search for a time. Returns false if it has reached the oldest block that a node gives. */
   const searchUntil = async (untilMs: number): Promise<boolean> => {
     const first = BigInt(deployment.startBlock);
+    const [[base], head] = [await blocksDownFrom(store.db, first, 1), (await headBlock(store.db))!];
+    const mostCount = mostRangeCount(base ?? head, head);
     while (difference !== undefined && performance.now() < untilMs) {
       search ??= { to: (await headBlock(store.db))!.number, count: FIRST_RANGE_COUNT, hasAdded: false };
       const { to, count, hasAdded } = search;
@@ -113,7 +125,7 @@ export function openCompleteness({ store, provider, deployment, mend, log }: Com
         search.count = count / 2n; // a node that prunes may still have the newer half
         continue;
       }
-      const isQuick = performance.now() - startedMs < SEARCH_MS / 2 && count < MOST_RANGE_COUNT;
+      const isQuick = performance.now() - startedMs < SEARCH_MS / 2 && 2n * count <= mostCount;
       search = { to: from - 1n, count: isQuick ? 2n * count : count, hasAdded: (found?.addedCount ?? 0) > 0 };
       // A hole may hide more than what is counted, so the search goes on until it finds events that were all stored.
       if (found?.readCount === 0) search.hasAdded = hasAdded;

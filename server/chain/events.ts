@@ -44,6 +44,9 @@ export async function inTurn<T, R>(items: readonly T[], work: (item: T) => Promi
 const BLOCK = "number, hash, time";
 const LOCK = 7_204_113_906n; // advisory lock, held by the process that writes blocks
 
+/** Begins the name of a mark which says that the stored events were read with the successor of a replaced contract. */
+export const REPLACED_MARK = "replaced ";
+
 /** Lets one transaction at a time write blocks. */
 export async function lockBlocks(tx: Db): Promise<void> {
   await tx.query("select pg_advisory_xact_lock($1)", [LOCK]);
@@ -76,6 +79,12 @@ export async function blocksDownFrom(db: Db, number: bigint, limit: number): Pro
 /** Deletes the blocks above a number, with their events. */
 export async function forgetAbove(db: Db, number: bigint): Promise<void> {
   await db.query("delete from blocks where number > $1", [number]);
+}
+
+/** Deletes all blocks and events, and the sums that triggers keep of them. */
+export async function forgetAll(db: Db): Promise<void> {
+  // The events go first, which makes deleting the blocks fast.
+  for (const table of ["events", "blocks", "class_balances", "class_incomes"]) await db.query(`delete from ${table}`);
 }
 
 /**

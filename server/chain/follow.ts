@@ -8,8 +8,9 @@ import { jsonFields } from "../protocol/eventJson.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { deployedContracts } from "../protocol/systemContracts.ts";
 import { openQueue } from "../base/queue.ts";
-import { openCompleteness, type Mended } from "./completeness.ts";
+import { mostRangeCount, openCompleteness, type Mended } from "./completeness.ts";
 import {
+  REPLACED_MARK,
   announced,
   blocksDownFrom,
   firstMissing,
@@ -101,7 +102,6 @@ export interface Follower {
 
 const EVENTS_AT_ONCE = 2_000;
 const FIRST_RANGE_COUNT = 10_000;
-const MOST_RANGE_COUNT = 1_000_000;
 /** The blocks that are read within this time are stored together. */
 const RANGE_MS = 5_000;
 /** A turn reads up to this many new blocks one by one. If there are more, it leaves the newest for later. */
@@ -317,11 +317,12 @@ export function startFollower(options: FollowOptions): Follower {
     let head: BlockRow | undefined = from;
     while (head !== undefined && head.number < end) {
       const startedMs = performance.now();
-      const to: bigint = head.number + BigInt(rangeCount);
-      head = await advance(head, to < end ? to : end);
-      if (options.rangeCount !== undefined || to >= end) continue;
+      const before: BlockRow = head;
+      const to = before.number + BigInt(rangeCount);
+      head = await advance(before, to < end ? to : end);
+      if (options.rangeCount !== undefined || to >= end || head === undefined) continue;
       const pace = RANGE_MS / (performance.now() - startedMs);
-      rangeCount = Math.ceil(Math.min(rangeCount * Math.min(Math.max(pace, 0.1), 2), MOST_RANGE_COUNT));
+      rangeCount = Math.ceil(Math.min(rangeCount * Math.min(Math.max(pace, 0.1), 2), mostRangeCount(before, head)));
     }
     return head;
   };
@@ -409,7 +410,7 @@ export function startFollower(options: FollowOptions): Follower {
     for (const replaced of uncheckedFaults) {
       await store.transaction(async (tx) => {
         await lockBlocks(tx);
-        const mark = `replaced ${replaced.address}`;
+        const mark = REPLACED_MARK + replaced.address;
         if ((await markOf(tx, mark)) !== undefined) return;
         await forgetAbove(tx, BigInt(replaced.untilBlock - 1));
         await setMark(tx, mark, String(replaced.untilBlock));

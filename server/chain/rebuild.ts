@@ -1,6 +1,6 @@
 import type { Deployment } from "../protocol/deployment.ts";
 import type { Db, Transact } from "../store/db.ts";
-import { headBlock, lockBlocks } from "./events.ts";
+import { forgetAll, headBlock, lockBlocks } from "./events.ts";
 import { startFollower, type FollowOptions } from "./follow.ts";
 import type { Store } from "../store/store.ts";
 
@@ -113,11 +113,7 @@ async function compareAndReplace(tx: Db, isDry: boolean): Promise<Rebuilt> {
   const differenceCount = missingCount + strayCount + wrongSumCount;
   const isReplaced = !isDry && (differenceCount > 0 || kept === undefined || kept.number <= head);
   if (isReplaced) {
-    // Delete the events first, which makes deleting the blocks fast. The triggers then rebuild the sums from zero.
-    await tx.query("delete from public.events");
-    await tx.query("delete from public.blocks");
-    await tx.query("delete from public.class_balances");
-    await tx.query("delete from public.class_incomes");
+    await forgetAll(tx); // the triggers then rebuild the sums from zero
     await tx.query(`insert into public.blocks select * from ${SCHEMA}.blocks`);
     await tx.query(`insert into public.events select * from ${SCHEMA}.events`);
   } else if (!isDry) {

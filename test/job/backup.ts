@@ -77,7 +77,13 @@ describe("rackbond backup", function () {
   it("gives the same answers after the data folder was destroyed, and the key without its mark signs nothing", async () => {
     expect(await run("data", "backup restore saved")).to.include({ isMarkLost: true });
     expect(await answersOf("data")).to.deep.equal(answers);
-    expect(readdirSync(at("saved"))).to.have.members(["files", "rows.txt", "origin.txt", "report.mark.made"]);
+    expect(readdirSync(at("saved"))).to.have.members([
+      "files",
+      "rows.txt",
+      "origin.txt",
+      "events.txt.zst",
+      "report.mark.made",
+    ]);
     expect(await sign("data", 8n).catch(codeOf)).to.equal("Mark_Missing");
   });
 

@@ -6,6 +6,7 @@ import { Command, Option } from "commander";
 import { loadConfig, type Config } from "../../base/config.ts";
 import { replaceFileSync } from "../../base/disk.ts";
 import { Failure, codeOf, messageOf } from "../../base/failure.ts";
+import { restoreEvents, saveEvents } from "../../chain/eventsBackup.ts";
 import { FACT_NAMES } from "../../chain/registryFacts.ts";
 import { filedPages, telemetryHead } from "../../chain/telemetryHead.ts";
 import { faultText, neededFiles, registryEvents } from "../../oracle/auditFiles.ts";
@@ -49,7 +50,7 @@ export function backupCommand(): Command {
     .action(save);
   command
     .command("restore <folder>")
-    .description("add the rows and files of a backup that are missing")
+    .description("add the rows, files and events of a backup that are missing")
     .action(restore);
   for (const verb of command.commands)
     withFolder(verb, { service: () => verb.opts<Flags>().service ?? "oracle" })
@@ -83,9 +84,16 @@ async function save(folder: string, { json = false, allowMissing = false }: Flag
   const backup = { filesFolder: join(folder, "files") };
   const copying = copyAll(placeOf(config), backup, false);
   const [copied] = await Promise.allSettled([copying]);
+  // The events come last, because the chain has them too. A full disk must not cost the other data.
+  const [events] = await Promise.allSettled([withStore(config, (store) => saveEvents(store, folder, id))]);
   const lacked = await lackedHours(backup, hours);
   const faults = (await needed.faultsIn(filesIn(backup.filesFolder))).map(faultText).join("\n");
   const failures = [
+    events.status === "rejected" &&
+      new Failure(
+        "Backup_Incomplete",
+        `the events were not saved (${messageOf(events.reason)}), so a restored server reads more of the chain; make room in ${folder}, and save again`,
+      ),
     faults !== "" &&
       new Failure(
         "Backup_Incomplete",
@@ -101,7 +109,9 @@ async function save(folder: string, { json = false, allowMissing = false }: Flag
     if (failure === failures.at(-1) && copied.status === "fulfilled" && !allowMissing) throw failure;
     process.stderr.write(`rackbond: ${messageOf(failure)}\n`);
   }
-  printResult({ folder, isUpdate, rowCount, fileCount: await copying, hourCount: hours.length - lacked.length }, json);
+  const [fileCount, hourCount] = [await copying, hours.length - lacked.length];
+  const eventCount = events.status === "fulfilled" ? events.value : 0;
+  printResult({ folder, isUpdate, rowCount, fileCount, hourCount, eventCount }, json);
 }
 
 /** The hours and files that a backup must have, by the reports that the database has read from the chain. */
@@ -132,19 +142,25 @@ async function restore(folder: string, { json = false }: Flags): Promise<void> {
   const deployment = deploymentOf(config);
   if (!(await hasBackup(folder, deployment.id)))
     throw new Failure("Backup_Missing", `${folder} holds no backup; name a folder that \`rackbond backup save\` wrote`);
-  const rowCount = await withStore(config, async (store) => {
+  const [rowCount, eventCount] = await withStore(config, async (store) => {
     await claimStore(store, deployment);
     copyMade(folder, dataDir);
     await forgetHours(store.db); // restored sets are archived and pruned like the others
-    return await restoreRows(store, folder);
+    return [await restoreRows(store, folder), await restoreEvents(store, folder, deployment.id).catch(warnOfEvents)];
   });
   const fileCount = await copyAll({ filesFolder: join(folder, "files") }, placeOf(config), true);
   const isMarkLost = existsSync(join(dataDir, MADE_FILE)) && !existsSync(join(dataDir, MARK_FILE));
-  printResult({ rowCount, fileCount, isMarkLost }, json);
+  printResult({ rowCount, fileCount, isMarkLost, eventCount }, json);
   if (isMarkLost)
     process.stderr.write(
       "The oracle's high-water mark is lost, so it needs a new report key (docs/guide/running/keys.md).\n",
     );
+}
+
+/** The chain has the events too, so a restore succeeds without them. */
+function warnOfEvents(error: unknown): number {
+  process.stderr.write(`Warning: ${messageOf(error)}\n`);
+  return 0;
 }
 
 function placeOf(config: Config): ArchivePlace {
