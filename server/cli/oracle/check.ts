@@ -31,6 +31,7 @@ import { askOracle, type Asked } from "../deploy/status/oracles.ts";
 import { withFolder } from "../folderOption.ts";
 import { configWith, deploymentOf, required } from "../service.ts";
 import { openKeys, placeRulesOf, readMethodology, type OracleKeys } from "./parts.ts";
+import { rangeFinding } from "./rangeCheck.ts";
 
 // `rackbond oracle check` opens neither the database nor the mark, so it also works beside a running oracle.
 
@@ -76,6 +77,9 @@ async function checkOracle(config: Config, folder: string | undefined, closing: 
   const { keys, provider, network } = opened;
   if (provider === undefined) return lines;
   await add("Events", () => eventFinding(provider, deployment));
+  if (!isLocalChain(chainId))
+    for (const url of required(config, "rpcUrls"))
+      await add("Ranges", () => rangeFinding(url, chainId, deployment?.startBlock));
   await add("Clock", () => clockFinding(config, provider, chainId));
   if (keys === undefined) return lines;
   await add("Gas", async () => {
