@@ -20,6 +20,8 @@ export interface KeeperFigures {
   readonly failureCount: number;
   /** The waits of the last turn that need a person. */
   readonly alertCount: number;
+  /** 1 if the last turn left duties out because the chain's events are still searched, otherwise 0. */
+  readonly searchCount: number;
   readonly chainRequestCount: number;
 }
 
@@ -33,6 +35,7 @@ export interface KeeperListenerOptions {
 const GAUGES = [
   ["rackbond_keeper_turn_time_seconds", "turnAt", "end of the last turn without an error; 0 before the first"],
   ["rackbond_keeper_alerts", "alertCount", "waits of the last turn that need a person"],
+  ["rackbond_keeper_searching", "searchCount", "1 while duties wait for the search of the chain's events, otherwise 0"],
 ] as const;
 const COUNTERS = [
   ["rackbond_keeper_actions_total", "actionCount", "calls that were sent in finished turns"],

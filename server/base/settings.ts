@@ -164,7 +164,7 @@ export const SETTINGS = {
   eventsDir: {
     env: "RACKBOND_EVENTS",
     description:
-      "folder in which commands, the keeper and `provider` keep their searches of the chain's events, or `off`; default: ~/.rackbond/events",
+      "folder in which commands, the keeper and `provider` keep their searches of the chain's events, or `off`; default: ~/.rackbond/events, and for `provider` the folder `events` in its data",
     type: { kind: "text", pattern: /^[^\0]{0,4096}$/, form: "path, or off" },
     default: undefined,
     secret: false,

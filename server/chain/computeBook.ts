@@ -14,8 +14,11 @@ import { rightOf } from "../protocol/compute/rights.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
 import type { PlainEvent } from "../protocol/plainEvent.ts";
 import { eventsBetween, forEachYielding } from "../protocol/systemEvents.ts";
+import { eventsUpTo } from "./wholeHistory.ts";
 
 // Keeps the book of the compute market up to date, for a program that runs for days and has no store.
+
+const LONG_MS = 30_000;
 
 /** The market after a block. */
 export interface BookAt {
@@ -133,14 +136,18 @@ export function followBook(
   const isThere = async ({ number, hash }: NonNullable<typeof last>) =>
     (await provider.getBlock(number))?.hash === hash;
 
-  return async (): Promise<BookAt | undefined> => {
-    const number = (await provider.getBlockNumber()) - confirmationCount + 1;
+  const readOn = async (): Promise<BookAt | undefined> => {
+    // The reader of events needs the newest header too, and takes this one.
+    const number = (await provider.getBlock("latest"))!.number - confirmationCount + 1;
     if (number < (last?.number ?? deployment.startBlock)) return undefined;
     const block = await provider.getBlock(number);
     if (block === null) return undefined;
     if (block.hash !== last?.hash) {
-      const from = last !== undefined && (await isThere(last)) ? last.number + 1 : undefined;
-      const events = await eventsBetween(provider, deployment, ["compute"], [from ?? deployment.startBlock, number]);
+      const from =
+        last !== undefined && (block.parentHash === last.hash || (await isThere(last))) ? last.number + 1 : undefined;
+      const events = await (from === undefined
+        ? eventsUpTo(provider, deployment, ["compute"], number)
+        : eventsBetween(provider, deployment, ["compute"], [from, number]));
       if (!(await isThere(block))) return undefined;
       if (from === undefined) replay = openReplay(lots);
       last = undefined; // if an event throws, the book is built again
@@ -148,5 +155,12 @@ export function followBook(
       last = block;
     }
     return { ...known, nowAt: BigInt(block.timestamp) };
+  };
+
+  return async (): Promise<BookAt | undefined> => {
+    const startedMs = performance.now();
+    const market = await readOn();
+    // After a long search, the block at which it began is no longer the present.
+    return market !== undefined && performance.now() - startedMs > LONG_MS ? await readOn() : market;
   };
 }

@@ -16,6 +16,10 @@ import { isWanted, type LogFilter } from "./logsBloom.ts";
 export interface KeptLogs extends Pick<LogReader, "read"> {
   /** Removes the files that serve a filter. Returns false if this program has made them, since it would only repeat that. */
   discard(filter: LogFilter): Promise<boolean>;
+  /** How the paths of those files begin; undefined if nothing can be kept. Other files with this stem are removed with them. */
+  stemOf(filter: LogFilter): Promise<string | undefined>;
+  /** Brings the files of the system's contracts up to date. It asks the node nothing if they cannot be kept. */
+  renew(): Promise<void>;
 }
 
 /** The logs of some consecutive blocks. Before the deployment's first block, there is no hash. */
@@ -187,6 +191,16 @@ export function keptLogs(reader: LogReader, keeping: Keeping): KeptLogs {
       const old = await series.queue.run(() => readOld(series, request, toBlock));
       return old.found.concat(await reader.read({ ...request, fromBlock: toQuantity(old.toBlock + 1) }));
     },
+    async renew() {
+      const series = await seriesOf({ address: keeping.addresses });
+      await series.queue.run(async () => {
+        const { last } = await load(series, () => false);
+        if (series.stem === undefined) return;
+        const toBlock = Number((await reader.header("latest")).number) - YOUNG_COUNT;
+        if (last.toBlock < toBlock && (await isOnChain(last))) await extend(series, last, toBlock, () => undefined);
+      });
+    },
+    stemOf: async (filter) => (await seriesOf(filter)).stem,
     async discard(filter) {
       const series = await seriesOf(filter);
       return await series.queue.run(async () => {

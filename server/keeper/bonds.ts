@@ -7,7 +7,7 @@ import type { Deployment } from "../protocol/deployment.ts";
 import type { PlainEvent } from "../protocol/plainEvent.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import type { Turn } from "./action.ts";
-import { follower, QUIET_SEC } from "./follower.ts";
+import { openFollower, QUIET_SEC } from "./follower.ts";
 import { withGrowingGas } from "./retries.ts";
 
 // Brings a facility what bonds and covers owe it, and closes disputes after their deadlines (docs/rules/telemetry.md
@@ -43,9 +43,14 @@ function openCases() {
 }
 
 /** Returns the keeper's turn for bonds, covers and disputes. `dustAssets` gives the least sum for which it pays gas. */
-export function bondsKeeper(contracts: Contracts, deployment: Deployment, dustAssets: () => Promise<bigint>) {
+export function bondsKeeper(
+  contracts: Contracts,
+  deployment: Deployment,
+  dustAssets: () => Promise<bigint>,
+  follower = openFollower(contracts.bonds.runner!.provider!, deployment),
+) {
   const { bonds, disputes } = contracts;
-  const follow = follower(bonds.runner!.provider!, deployment, { names: CONTRACTS, events: EVENTS, open: openCases });
+  const follow = follower.follow({ names: CONTRACTS, events: EVENTS, open: openCases });
   let lookedAt: bigint | undefined;
   let busyUntilAt = 0n;
 
@@ -89,7 +94,8 @@ export function bondsKeeper(contracts: Contracts, deployment: Deployment, dustAs
     const { nowAt, actions } = turn;
     const isBusy = nowAt < busyUntilAt;
     if (!isBusy && lookedAt !== undefined && lookedAt <= nowAt && nowAt < lookedAt + QUIET_SEC) return;
-    const { duplicates, losses, pending, disputeIds, credited } = await follow(nowAt, () => !isBusy);
+    const cases = await follow(nowAt, () => !isBusy);
+    const { duplicates, losses, pending, disputeIds } = cases ?? openCases();
     const own = new Set(deployment.facilities.map(({ address }) => address.toLowerCase()));
     const keep = (subject: string, work: (subject: string) => Promise<void>) =>
       turn.isolate(subject, () => work(subject));
@@ -103,11 +109,13 @@ export function bondsKeeper(contracts: Contracts, deployment: Deployment, dustAs
     }
     for (const disputeId of disputeIds)
       await keep(`dispute ${disputeId}`, (subject) => close(disputeId, subject, turn));
-    for (const { address } of deployment.facilities.filter((one) => credited.has(one.address.toLowerCase()))) {
+    for (const { address } of deployment.facilities) {
+      // Without the events, any facility may have something to claim.
+      if (cases?.credited.has(address.toLowerCase()) === false) continue;
       await keep(`bonds for ${address}`, (subject) => claim(bonds, address, subject, turn));
       await keep(`disputes for ${address}`, (subject) => claim(disputes, address, subject, turn));
     }
-    lookedAt = nowAt;
+    lookedAt = cases && nowAt;
     if (actions.length > doneCount) busyUntilAt = nowAt + BUSY_SEC;
   };
 }

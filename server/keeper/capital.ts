@@ -14,7 +14,7 @@ import { Refusal } from "../protocol/refusal.ts";
 import { BPS } from "../protocol/units.ts";
 import { causeOf, type Cause } from "../protocol/waits.ts";
 import type { Act, Turn } from "./action.ts";
-import { follower } from "./follower.ts";
+import { openFollower } from "./follower.ts";
 import { stoppedPayer } from "./tokens.ts";
 
 // The keeper's work for the vault and the markets, which anyone may do. It claims the vault's income and pays its
@@ -85,16 +85,21 @@ function openBorrowers() {
 }
 
 /** Watches the borrowers of the deployment's markets. */
-export function marketKeeper(contracts: Contracts, deployment: Deployment, keeper: string) {
+export function marketKeeper(
+  contracts: Contracts,
+  deployment: Deployment,
+  keeper: string,
+  follower = openFollower(contracts.markets.runner!.provider!, deployment),
+) {
   const source = { names: ["markets"] as const, events: ["Borrow"], open: openBorrowers };
-  const follow = follower(contracts.markets.runner!.provider!, deployment, source);
+  const follow = follower.follow(source);
 
   return async (turn: Turn): Promise<void> => {
     const places = deployment.facilities.flatMap(({ markets }) => markets);
     if (places.length === 0) return;
-    const { borrowers } = await follow(turn.nowAt, () => false);
+    const borrowers = (await follow(turn.nowAt, () => false))?.borrowers;
     for (const place of places) {
-      for (const borrower of borrowers.get(place.id) ?? []) {
+      for (const borrower of borrowers?.get(place.id) ?? []) {
         const subject = `${borrower} in market ${place.id}`;
         await turn.isolate(subject, async () => {
           const cause = await watch(contracts, place, borrower, keeper, turn);

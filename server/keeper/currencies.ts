@@ -1,9 +1,9 @@
 import { send, type Contracts } from "../protocol/contracts.ts";
-import { DOLLAR, codeText, indexSourceOf } from "../protocol/currencies.ts";
+import { DOLLAR, codeText, indexSourceOf, listingOf, vaultsOf } from "../protocol/currencies.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import type { PlainEvent } from "../protocol/plainEvent.ts";
 import type { Turn } from "./action.ts";
-import { follower } from "./follower.ts";
+import { openFollower } from "./follower.ts";
 
 /** The currency of each listed token that is no dollar. */
 function openForeign() {
@@ -15,16 +15,29 @@ function openForeign() {
 }
 
 /** Fixes the rate of each foreign token once a day, and gives a new one its compute index. */
-export function currencyKeeper(contracts: Contracts, deployment: Deployment): (turn: Turn) => Promise<void> {
+export function currencyKeeper(
+  contracts: Contracts,
+  deployment: Deployment,
+  follower = openFollower(contracts.leases.runner!.provider!, deployment),
+): (turn: Turn) => Promise<void> {
   const { currencies } = contracts;
   if (currencies === undefined) return () => Promise.resolve();
-  const follow = follower(currencies.runner!.provider!, deployment, {
+  const follow = follower.follow({
     names: ["currencies"],
     events: ["CurrencyListed"],
     open: openForeign,
   });
+
+  /** The foreign tokens of the deployment's facilities and vaults, which are known without events. */
+  const usedCodes = async (): Promise<Map<string, string>> => {
+    const assets = await Promise.all(deployment.facilities.map(({ address }) => contracts.facility(address).asset()));
+    const tokens = new Set([...assets, ...vaultsOf(deployment).map(({ asset }) => asset)]);
+    const listed = await Promise.all([...tokens].map((token) => listingOf(contracts, deployment, token)));
+    return new Map(listed.flatMap((one) => (one === undefined || one.code === DOLLAR ? [] : [[one.token, one.code]])));
+  };
+
   return async ({ nowAt, act, isolate }) => {
-    for (const [token, code] of (await follow(nowAt, () => true)).codes) {
+    for (const [token, code] of (await follow(nowAt, () => true))?.codes ?? (await usedCodes())) {
       const subject = `rate of ${code} ${token}`;
       await isolate(subject, async () => {
         const [isFixable, source] = await Promise.all([

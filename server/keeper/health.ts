@@ -11,6 +11,8 @@ export interface TurnResult {
   readonly blockAt: bigint;
   readonly actionCount: number;
   readonly alertCount: number;
+  /** Whether it left duties out, because the chain's events are still searched. */
+  readonly isSearching?: boolean;
 }
 
 export interface HealthOptions {
@@ -25,7 +27,7 @@ export interface HealthOptions {
 }
 
 export function keeperHealth({ everyMs, isLocal, gasHourCount, elapsedMs = () => performance.now() }: HealthOptions) {
-  const figures = { turnAt: 0, actionCount: 0, failureCount: 0, alertCount: 0 };
+  const figures = { turnAt: 0, actionCount: 0, failureCount: 0, alertCount: 0, searchCount: 0 };
   let ofTurn: KeeperObstacle | null = "starting";
   let endedMs = elapsedMs();
 
@@ -34,11 +36,12 @@ export function keeperHealth({ everyMs, isLocal, gasHourCount, elapsedMs = () =>
     async during(turn: () => Promise<TurnResult>): Promise<void> {
       const beganMs = Date.now();
       try {
-        const { blockAt, actionCount, alertCount } = await turn();
+        const { blockAt, actionCount, alertCount, isSearching = false } = await turn();
         ofTurn = !isLocal && beganMs - Number(blockAt) * 1000 > LONGEST_MS ? "nodeBehind" : null;
         figures.turnAt = Math.floor(Date.now() / 1000);
         figures.actionCount += actionCount;
         figures.alertCount = alertCount;
+        figures.searchCount = Number(isSearching);
       } catch (error) {
         ofTurn = "failing";
         figures.failureCount += 1;
@@ -51,7 +54,7 @@ export function keeperHealth({ everyMs, isLocal, gasHourCount, elapsedMs = () =>
     countFailure: (): void => void (figures.failureCount += 1),
     obstacle(): KeeperObstacle | null {
       if (elapsedMs() - endedMs > everyMs + LONGEST_MS) return "stuck";
-      return ofTurn ?? (gasHourCount() === 0 ? "gas" : null);
+      return ofTurn ?? (gasHourCount() === 0 ? "gas" : figures.searchCount > 0 ? "starting" : null);
     },
     figures: (): Readonly<typeof figures> => figures,
   };

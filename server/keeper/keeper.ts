@@ -28,7 +28,8 @@ import { DAY_ERRAND_COUNT } from "./compute/errands.ts";
 import { computeKeeper } from "./compute/market.ts";
 import { currencyKeeper } from "./currencies.ts";
 import { feedKeeper } from "./feed.ts";
-import { leaseKeeper, type UnsettledPeriod } from "./leases/lease.ts";
+import { openFollower } from "./follower.ts";
+import { leaseKeeper, nextEndAt, type UnsettledPeriod } from "./leases/lease.ts";
 import { otherLeasesKeeper } from "./leases/others.ts";
 import { leaseRoll, type Roll } from "./leases/roll.ts";
 import { openRecorder } from "./meters.ts";
@@ -36,6 +37,7 @@ import { outageGrace } from "./outage.ts";
 import { listedLots, pledgedLots } from "../actions/pledgedLots.ts";
 import { powerKeeper } from "./power.ts";
 import { isUnaffordable, openRetries, withGrowingGas } from "./retries.ts";
+import { hasOverdueSales, isIrreversible } from "./searching.ts";
 import { tokenFailures } from "./tokens.ts";
 import { valueKeeper } from "./values.ts";
 import { facilityWarden } from "./warden.ts";
@@ -51,11 +53,18 @@ const DUST_PARTS = 10n;
 export interface Keeper {
   /** Does all that is due at a chain time. Returns what it did and what has to wait. A second run does nothing. */
   run(nowAt: bigint): Promise<KeeperResult>;
+  /** Does the search that the last turn left out, if it left one out. Turns may run meanwhile. */
+  search(): Promise<void>;
 }
 
 export interface KeeperOptions {
   /** If set, nothing is sent. The result then has what would be done in the chain's present state. */
   readonly isDryRun?: boolean;
+  /**
+   * If set, a turn leaves a long search of the chain's events to `search`. It does what it can tell from the contracts'
+   * state, and reports the rest as waiting.
+   */
+  readonly searchesApart?: boolean;
   /**
    * The account whose money pays for liquidations. The keeper looks after the vault and the markets only if it is
    * given.
@@ -80,7 +89,8 @@ export interface KeeperOptions {
 export function startKeeper(contracts: Contracts, deployment: Deployment, options: KeeperOptions = {}): Keeper {
   const { leases } = contracts;
   const { isDryRun = false, capital, dayErrandCount = DAY_ERRAND_COUNT, onFailure } = options;
-  const keepMarkets = capital === undefined ? undefined : marketKeeper(contracts, deployment, capital);
+  const follower = openFollower(leases.runner!.provider!, deployment, options.searchesApart);
+  const keepMarkets = capital === undefined ? undefined : marketKeeper(contracts, deployment, capital, follower);
   const pledgedTo = pledgedLots(contracts);
   const recorder = openRecorder(contracts);
   let decimalCount: bigint | undefined;
@@ -91,11 +101,11 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
     const rateRay = await answerOrRefusal(rateRayOf(contracts, token)); // a lease's token need not be listed
     return rateRay instanceof Refusal ? assets : convertedAssets(assets, rateRay);
   };
-  const keepCurrencies = currencyKeeper(contracts, deployment);
-  const keepCompute = computeKeeper(contracts, deployment, { recorder, dustAssets, dayErrandCount });
+  const keepCurrencies = currencyKeeper(contracts, deployment, follower);
+  const keepCompute = computeKeeper(contracts, deployment, { recorder, dustAssets, dayErrandCount }, follower);
   const keepValue = valueKeeper(contracts, recorder, vaultsOf(deployment));
   const keepPower = powerKeeper(contracts, recorder, dustAssets);
-  const keepBonds = bondsKeeper(contracts, deployment, dustAssets);
+  const keepBonds = bondsKeeper(contracts, deployment, dustAssets, follower);
   const keepFeed = feedKeeper(contracts, recorder, options.feedLotIds);
 
   const older = new Map<string, boolean>();
@@ -104,26 +114,32 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
     return older.get(address)!;
   };
   const parts = { recorder, dustAssets, pledgedTo };
-  const review = facilityWarden(contracts, { ...parts, prepare: (address, turn) => catchUp(address, turn) });
+  const openWarden = () => facilityWarden(contracts, { ...parts, prepare: (address, turn) => catchUp(address, turn) });
+  let review = openWarden();
+  /** The calls that have waited for the search. As soon as that has ended, the facilities are reviewed again. */
+  const held = new Map<string, KeeperAction>();
 
   const listedBy = listedLots(contracts);
-  const readRoll = leaseRoll(contracts, deployment, async (address) => {
+  const lotsOf = async (address: string) => {
     const state = FACILITY_STATES[Number(await contracts.facility(address).state())];
     const isListing = (state === "Raising" || state === "Funding") && !(await isOlderFacility(address));
     return [...(await pledgedTo(address)), ...(isListing ? await listedBy(address) : [])];
-  });
+  };
+  const readRoll = leaseRoll(contracts, deployment, lotsOf, follower);
   const serve = leaseKeeper(contracts, parts);
   const keepOtherLeases = otherLeasesKeeper(contracts, deployment, { serve, dustAssets, dayErrandCount });
   const sendUnlessResting = openRetries();
   const explained = tokenFailures(contracts, deployment);
 
   /** Settles every period of the facilities' leases that has ended, as far as its meters and its index allow. */
-  const settleFinanced = async ({ financed, leaseIds }: Roll, turn: Turn): Promise<Rents> => {
-    const rents: Rents = { waiting: new Map(), leaseIds, owingLotIds: new Set() };
-    for (const one of financed) {
+  const settleFinanced = async ({ financed, leaseIds, isWhole }: Roll, turn: Turn): Promise<Rents> => {
+    const rents: Rents = { waiting: new Map(), leaseIds, owingLotIds: new Set(), isWhole };
+    // Most leases have no period that has ended. Asking that for all together saves a request for each.
+    const endsAt = await Promise.all(financed.map((one) => nextEndAt(contracts, one)));
+    for (const [place, one] of financed.entries()) {
       const { terms, status } = one.lease;
       const doneCount = turn.actions.length;
-      const wait = await serve(one, turn);
+      const wait = await serve({ ...one, nextEndAt: endsAt[place] }, turn);
       if (status.owedAssets > 0n || turn.actions.length > doneCount) rents.owingLotIds.add(terms.lotId);
       if (wait !== undefined) rents.waiting.set(status.payee, [...(rents.waiting.get(status.payee) ?? []), wait]);
     }
@@ -154,6 +170,12 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
     const act: Act = (action, sending) => turn.act(action, sending, true);
     if (behind.has(address)) await gather(address, { ...turn, act });
   };
+
+  /** Whether a payment date might pay otherwise once the search has ended. Waiting costs little: a late date pays as on its day. */
+  const needsSearch = async (address: string, rents: Rents, waitsForRent: boolean, nowAt: bigint): Promise<boolean> =>
+    !rents.isWhole ||
+    [...held.values()].some(({ verb, subject }) => verb.startsWith("declare") && subject.endsWith(address)) ||
+    (await hasOverdueSales(contracts, await pledgedTo(address), nowAt, waitsForRent));
 
   /** Runs the payment dates of a facility that have come, and notes what the next one waits for. */
   const distribute = async (address: string, rents: Rents, incomes: Set<LotWait>, turn: Turn): Promise<void> => {
@@ -203,6 +225,10 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
         }
         return;
       }
+      if (follower.isSearching() && (await needsSearch(address, rents, waitsForRent, nowAt))) {
+        defer({ payment, cause: { kind: "Searching" } });
+        return;
+      }
       await catchUp(address, turn);
       const facility = contracts.facility(address);
       const method = facility.getFunction<DueCall["method"]>("distribute");
@@ -212,11 +238,22 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
   };
 
   return {
+    search: () => follower.search(),
     async run(nowAt) {
+      follower.resume();
+      if (held.size > 0 && !follower.isSearching()) {
+        review = openWarden();
+        held.clear();
+      }
       const actions: KeeperAction[] = [];
       const waiting = new Map<string, Wait>(); // by text: several borrowers may wait for one price
       const heldUntilAt = outageGrace(leases.runner!.provider!, deployment.chainId);
       const act: Act = async (action, sending, isUrgent = false) => {
+        if (follower.isSearching() && isIrreversible(action)) {
+          const subject = `${action.verb} ${action.subject}`;
+          held.set(subject, action);
+          throw new Postponed({ subject, cause: { kind: "Searching" } });
+        }
         const untilAt = await heldUntilAt(action);
         if (untilAt !== undefined)
           throw new Postponed({ subject: `${action.verb} ${action.subject}`, cause: { kind: "AfterOutage", untilAt } });
@@ -247,10 +284,12 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
       await isolate("compute market", async () => void (incomes = new Set(await keepCompute(turn))));
       await isolate("power programmes", () => keepPower(turn));
       await isolate("bonds", () => keepBonds(turn));
-      for (const { address } of deployment.facilities) {
+      // Values and covenants take many requests for each lot, so all payment dates come before them.
+      for (const { address } of deployment.facilities)
         await isolate(`payments of ${address}`, async () => {
           if (await gather(address, turn)) await distribute(address, rents, incomes, turn);
         });
+      for (const { address } of deployment.facilities) {
         await keepValue(address, turn);
         // On older contracts these steps can lose money: prices fall outside enforcement, and a close ends collecting.
         if (options.isWarden === true && !(await isOlderFacility(address)))
@@ -270,6 +309,8 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
         if (onFailure === undefined) throw error;
         onFailure("telemetry feed", error);
       });
+      if (follower.isSearching())
+        defer({ subject: "sold hours, slashes, covers, disputes, loans and defaults", cause: { kind: "Searching" } });
       return { actions, waiting: [...waiting.values()] };
     },
   };
@@ -280,6 +321,7 @@ interface Rents {
   /** By payee: periods that have ended and are not settled. */
   readonly waiting: Map<string, UnsettledPeriod[]>;
   readonly leaseIds: Roll["leaseIds"];
+  readonly isWhole: Roll["isWhole"];
   /** Lots whose invoices may be unpaid. */
   readonly owingLotIds: Set<bigint>;
 }

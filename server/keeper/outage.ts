@@ -14,7 +14,7 @@ const GRACE_SEC = DAY_SEC;
  * The calls whose victim can still pay, cure, report or bid after the deadline. `declareFailed` is not among them,
  * because a sponsor that may draw later keeps rent. A dispute cannot be answered late, so its close need not wait.
  */
-const PENALTIES: readonly KeeperAction["verb"][] = [
+export const PENALTIES: readonly KeeperAction["verb"][] = [
   "default",
   "declareAmortisation",
   "declareInterestDefault",

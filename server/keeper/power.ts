@@ -30,6 +30,8 @@ const LAPSE_SEC = 60n * DAY_SEC;
 const AHEAD_SEC = 32n * DAY_SEC;
 const WH_PER_MWH = 1_000_000n;
 const REST_SEC = 600n;
+/** The commitments that are read together. */
+const PAGE_COUNT = 50n;
 
 /** Returns the keeper's turn for the power programmes. `dustAssets` gives the least sum for which it pays gas. */
 export function powerKeeper({ power }: Contracts, recorder: Recorder, dustAssets: () => Promise<bigint>) {
@@ -42,9 +44,13 @@ export function powerKeeper({ power }: Contracts, recorder: Recorder, dustAssets
     const count = await power.commitmentCount();
     for (const id of open.keys()) if (id > count) open.delete(id); // after a re-org
     const fresh = [];
-    for (let id = count; id > knownCount; id--) {
-      if ((await termsOf(power, id)).fromAt + AHEAD_SEC + LAPSE_SEC < nowAt) break;
-      fresh.push(id);
+    for (let topId = count, isOpen = true; isOpen && topId > knownCount; topId -= PAGE_COUNT) {
+      const length = Number(min(PAGE_COUNT, topId - knownCount));
+      const ids = Array.from({ length }, (_, place) => topId - BigInt(place));
+      for (const [place, { fromAt }] of (await Promise.all(ids.map((id) => termsOf(power, id)))).entries()) {
+        isOpen &&= fromAt + AHEAD_SEC + LAPSE_SEC >= nowAt;
+        if (isOpen) fresh.push(ids[place]!);
+      }
     }
     for (const id of fresh.toReversed()) open.set(id, { untilAt: 0n, isNew: true });
     knownCount = count;

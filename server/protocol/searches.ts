@@ -13,10 +13,18 @@ export type { EventFilter };
 export interface SearchedChain {
   readonly provider: Provider;
   readonly deployment: { readonly startBlock: number };
+  /** An own search reaches this block, even if a late node names an older one as its newest. */
+  readonly leastBlock?: number;
 }
 
 /** Whether the contracts, in their state at a block, know of no event that is missing. It must hold for every true history. */
 export type IsAll<Found = Log> = (found: readonly Found[], at: { readonly blockTag: number }) => Promise<boolean>;
+
+/** An own search may name several contracts. */
+interface OwnFilter {
+  readonly address: string | string[];
+  readonly topics?: EventFilter["topics"];
+}
 
 export interface Hints {
   readonly portal: AskPortal;
@@ -30,7 +38,7 @@ export interface Hints {
 export interface Shortcuts {
   readonly hints?: Hints | undefined;
   /** Discards what earlier runs have kept for a filter. Returns false if they have kept nothing. */
-  readonly discardKept?: ((filter: EventFilter) => Promise<boolean>) | undefined;
+  readonly discardKept?: ((filter: OwnFilter) => Promise<boolean>) | undefined;
 }
 
 /** The logs that hints led to, up to a block. Without logs, the hints are of no use. */
@@ -79,10 +87,10 @@ export async function hintedLogs(chain: SearchedChain, filter: EventFilter, isAl
  * All logs of a filter, the oldest first, from the user's node alone. `isAll` only examines what earlier runs have kept: the
  * node's own answer is returned as it is.
  */
-export async function searchedLogs(chain: SearchedChain, filter: EventFilter, isAll?: IsAll): Promise<Log[]> {
+export async function searchedLogs(chain: SearchedChain, filter: OwnFilter, isAll?: IsAll): Promise<Log[]> {
   const { provider, deployment } = chain;
   const { discardKept } = shortcuts.get(provider) ?? {};
-  const search = () => logsSince(provider, filter, deployment.startBlock);
+  const search = () => logsSince(provider, filter, deployment.startBlock, chain.leastBlock);
   const first = await search();
   if (isAll === undefined || discardKept === undefined) return first.logs;
   if (await holds(isAll, first.logs, first.toBlock)) return first.logs;
@@ -126,11 +134,11 @@ async function readHinted(provider: Provider, hints: Hints, filter: EventFilter,
 }
 
 /** The logs from a block to the newest one, which is then so young that any node still has its state. */
-async function logsSince(provider: Provider, { address, topics }: EventFilter, fromBlock: number) {
+async function logsSince(provider: Provider, { address, topics }: OwnFilter, fromBlock: number, leastBlock = 0) {
   let logs: Log[] = [];
   let toBlock = fromBlock - 1;
   for (let count = 0, tookMs = Infinity; count < STALE.count && tookMs > STALE.ms; count++) {
-    const [startedMs, head] = [Date.now(), await provider.getBlockNumber()];
+    const [startedMs, head] = [Date.now(), Math.max(await provider.getBlockNumber(), leastBlock)];
     if (head <= toBlock) break;
     const range = { fromBlock: toBlock + 1, toBlock: head };
     logs = logs.concat(await provider.getLogs({ address, topics: topics as string[], ...range }));

@@ -35,7 +35,7 @@ type MarketCause =
 /** Why the keeper holds a call back, or cannot declare a default. */
 type KeeperCause =
   | { readonly kind: "FailedInBlock" | "SilenceAhead" | "AfterOutage"; readonly untilAt: bigint }
-  | { readonly kind: "PriceHeld" }
+  | { readonly kind: "PriceHeld" | "Searching" }
   | { readonly kind: "RentStalled"; readonly lotIds: readonly bigint[]; readonly isHalted: boolean };
 
 /** The kinds of reasons for which a payment date waits. */
@@ -162,6 +162,8 @@ function causeText(cause: Cause): string {
       return `it failed in its block; the keeper tries again at ${minuteText(cause.untilAt)}, and anyone else can send it`;
     case "AfterOutage":
       return `the chain made no blocks for hours, so the keeper leaves time to catch up until ${minuteText(cause.untilAt)}; anyone else can send it`;
+    case "Searching":
+      return "the keeper is still searching the chain's events, and its log shows how far it is; anyone else can send these calls";
     case "SilenceAhead":
       return `unless the oracles file again, the keeper declares their silence at ${minuteText(cause.untilAt)}, and the hourly rent of unreported hours is lost in every deal; restore the oracles`;
     case "PriceHeld":

@@ -50,7 +50,7 @@ export const OracleStatusSchema = Type.Object(
 
 /** Why a keeper cannot do its work. */
 export const KEEPER_OBSTACLES = {
-  starting: "it has not finished its first turn",
+  starting: "it has not finished its first turn, or still searches the chain's events",
   failing: "its last turn failed",
   stuck: "it has not finished a turn for half an hour",
   nodeBehind: "its node's newest block is over half an hour old",

@@ -11,10 +11,12 @@ import { ReplacingSigner } from "../replacingSigner.ts";
 import { openSigner } from "../../keys/signer.ts";
 import { feeRulesOf } from "../../chain/fees.ts";
 import { watchGas, type GasWatch } from "../../chain/gasWatch.ts";
+import { keepingOf } from "../../chain/keeping.ts";
 import { isLocalChain } from "../../chain/pace.ts";
 import { connectChain } from "../../chain/provider.ts";
 import type { SwitchingProvider } from "../../chain/rpc.ts";
 import { turnRunner } from "../../chain/turnRunner.ts";
+import { renewRegularly } from "../../chain/wholeHistory.ts";
 import { contractsAt } from "../../protocol/contracts.ts";
 import { isAlert, waitText } from "../../protocol/waits.ts";
 import { wholeOption } from "../commandContext.ts";
@@ -57,7 +59,7 @@ export function keeperCommand(): Command {
     .option("--once", "do what is due now, say what is still waiting, and exit")
     .option("--dry-run", "show once what would be done and what is waiting, but send nothing")
     .option("--json", "print what was done and what is waiting as lines of JSON")
-    .addHelpText("after", settingsHelp(NEEDED, ["passwordFile", "mode", "keeperPort"]))
+    .addHelpText("after", settingsHelp(NEEDED, ["passwordFile", "mode", "keeperPort", "eventsDir"]))
     .action(run);
 }
 
@@ -81,10 +83,13 @@ async function run(options: Options): Promise<void> {
     if (!isOnce)
       await openProbe(config, closing, { deployment, gasAddress: key.address, health, runway, chainRequestCount });
     const urls = required(config, "rpcUrls");
-    const connect = () => connectChain(urls, deployment.chainId, { startBlock: deployment.startBlock });
+    const say = (line: string) => void process.stderr.write(`rackbond: keeper: ${line}\n`);
+    const keeping = keepingOf(urls, deployment, { say });
+    const connect = () => connectChain(urls, deployment.chainId, { startBlock: deployment.startBlock, keeping });
     const tell = (line: string) => void process.stderr.write(`rackbond: the keeper waits: ${line}\n`);
     const provider = await (isOnce ? connect() : outlasting(connect, tell));
     closing.add(() => provider.destroy());
+    closing.add(renewRegularly(provider.kept, say));
     const signer = new ReplacingSigner(key, provider, feeRulesOf(config));
     const runner = turnRunner(signer, provider);
     const contracts = contractsAt(deployment.addresses, runner);
@@ -95,16 +100,17 @@ async function run(options: Options): Promise<void> {
       telemetry,
       address: key.address,
       duty: "keeper",
-      log: (line) => void process.stderr.write(`rackbond: keeper: warning: ${line}\n`),
+      log: (line) => say(`warning: ${line}`),
     });
     Object.assign(opened, { provider, gas });
     const onFailure = (subject: string, error: unknown) => {
       health.countFailure();
-      process.stderr.write(`rackbond: keeper: ${subject}: ${messageOf(error)}\n`);
+      say(`${subject}: ${messageOf(error)}`);
     };
     const dayErrandCount = Number(options.errands);
     const keeper = startKeeper(contracts, deployment, {
       isDryRun,
+      searchesApart: !isDryRun,
       isWarden: options.covenants,
       capital: key.address,
       dayErrandCount,
@@ -130,15 +136,29 @@ async function run(options: Options): Promise<void> {
       const waits = waiting.map((wait) => ({ waits: waitText(wait), ...wait }));
       for (const wait of waits.filter(({ waits: text }) => !saidBefore.has(text))) {
         print(`waits: ${wait.waits}`, { ...head, ...wait });
-        if (isAlert(wait.cause)) process.stderr.write(`rackbond: keeper: alert: ${wait.waits}\n`);
+        if (isAlert(wait.cause)) say(`alert: ${wait.waits}`);
       }
       saidBefore = new Set(waits.map(({ waits: text }) => text));
       if (!isDryRun) await gas.look(actions.length > 0 || health.figures().failureCount > failureCount);
       const alertCount = waiting.filter(({ cause }) => isAlert(cause)).length;
-      return { blockAt: nowAt, actionCount: actions.length, alertCount };
+      const isSearching = waiting.some(({ cause }) => cause.kind === "Searching");
+      return { blockAt: nowAt, actionCount: actions.length, alertCount, isSearching };
+    };
+    let isSearchRunning = false;
+    /** It begins after a turn, so that what is due has the node to itself. If it fails, the next turn starts it again. */
+    const searchBeside = () => {
+      if (isSearchRunning) return;
+      isSearchRunning = true;
+      void keeper
+        .search()
+        .catch((error: unknown) => provider.destroyed || onFailure("the search of the chain's events", error))
+        .finally(() => (isSearchRunning = false));
     };
     if (isOnce) {
-      await turn();
+      if ((await turn()).isSearching) {
+        await keeper.search();
+        await turn();
+      }
       if (health.figures().failureCount > 0) process.exitCode = 1;
     } else {
       process.stderr.write(`rackbond: keeper ${key.address}, every ${options.every} s\n`);
@@ -146,7 +166,7 @@ async function run(options: Options): Promise<void> {
         process.stderr.write(
           "Warning: with --no-covenants this keeper ends no raise and no funding. Unless somebody else does, a sponsor can draw late and keep listed rent.\n",
         );
-      await repeating("keeper", () => health.during(turn), everyMs);
+      await repeating("keeper", () => health.during(turn).finally(searchBeside), everyMs);
     }
   } finally {
     await closing.close();

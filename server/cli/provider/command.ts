@@ -8,8 +8,10 @@ import { Failure } from "../../base/failure.ts";
 import { SETTINGS } from "../../base/settings.ts";
 import { runToEnd } from "../../base/subprocess.ts";
 import { feeRulesOf } from "../../chain/fees.ts";
+import { keepingOf } from "../../chain/keeping.ts";
 import { isLocalChain } from "../../chain/pace.ts";
 import { connectChain } from "../../chain/provider.ts";
+import { renewRegularly } from "../../chain/wholeHistory.ts";
 import { ReplacingSigner } from "../replacingSigner.ts";
 import { openSigner } from "../../keys/signer.ts";
 import { utcText } from "../../protocol/calendar.ts";
@@ -83,8 +85,16 @@ async function run(options: Options): Promise<void> {
     const telling = tellingOf(settings.alert);
     let chain: Awaited<ReturnType<typeof connectChain>> | undefined;
     closing.add(() => chain?.destroy());
+    const urls = required(config, "rpcUrls");
+    const usual = keepingOf(urls, deployment, { say });
+    // The service's account has no home that it may write to.
+    const keeping =
+      usual && (config.eventsDir === undefined ? { ...usual, folder: join(settings.data, "events") } : usual);
     const connect = async () => {
-      chain ??= await connectChain(required(config, "rpcUrls"), chainId, { startBlock });
+      if (chain === undefined) {
+        chain = await connectChain(urls, chainId, { startBlock, keeping });
+        closing.add(renewRegularly(chain.kept, say));
+      }
       const contracts = contractsAt(deployment.addresses, new ReplacingSigner(key, chain, feeRulesOf(config)));
       if (!(await hasHandOver({ contracts })))
         throw new Failure(
@@ -115,9 +125,12 @@ async function run(options: Options): Promise<void> {
   }
 }
 
+function say(text: string): void {
+  process.stderr.write(`rackbond: provider: ${printable(text)}\n`);
+}
+
 /** Alerts go to standard error, and to the seller's own program if there is one. */
 function tellingOf(program: readonly string[] | undefined): Telling {
-  const say = (text: string) => void process.stderr.write(`rackbond: provider: ${printable(text)}\n`);
   return {
     note: (text) => void process.stdout.write(`${printable(text)}\n`),
     alert(text) {

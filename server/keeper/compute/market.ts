@@ -3,7 +3,7 @@ import { send, type Contracts } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import type { LotWait, Turn } from "../action.ts";
-import { follower } from "../follower.ts";
+import { openFollower } from "../follower.ts";
 import type { Recorder } from "../meters.ts";
 import { frozenPayee } from "../tokens.ts";
 import { openErrands, type Errand } from "./errands.ts";
@@ -19,11 +19,16 @@ export interface MarketParts {
 }
 
 /** Returns the keeper's turn in the compute market (docs/rules/compute.md). The turn returns the days that wait. */
-export function computeKeeper(contracts: Contracts, deployment: Deployment, parts: MarketParts) {
+export function computeKeeper(
+  contracts: Contracts,
+  deployment: Deployment,
+  parts: MarketParts,
+  follower = openFollower(contracts.leases.runner!.provider!, deployment),
+) {
   const market = contracts.compute;
   if (market === undefined) return () => Promise.resolve([]);
   const coin = contracts.classToken(deployment.addresses.asset); // only its ERC-20 functions are used
-  const follow = follower(market.runner!.provider!, deployment, { names: ["compute"], open: openBook });
+  const follow = follower.follow({ names: ["compute"], open: openBook });
   const one = seriesKeeper(contracts, market, parts.recorder);
   const runErrands = openErrands(parts.dayErrandCount);
   /** Series that are settled and owe nothing but dust. */
@@ -56,7 +61,7 @@ export function computeKeeper(contracts: Contracts, deployment: Deployment, part
     const heldAssets = await coin.balanceOf(market);
     const isQuiet = (known: Book) => heldAssets === 0n && unfinished(known).length === 0;
     let book = await follow(nowAt, isQuiet);
-    if (book.series.size === 0) return [];
+    if (book === undefined || book.series.size === 0) return [];
     const leastAssets = await parts.dustAssets();
     const worthy = (errands: Errand[]) => errands.filter(({ assets }) => assets >= leastAssets);
 
@@ -72,7 +77,7 @@ export function computeKeeper(contracts: Contracts, deployment: Deployment, part
       await isolate(`forward sales of ${name}`, () => one.count(series, turn));
     }
 
-    if (turn.actions.length > 0) book = await follow(nowAt, isQuiet);
+    if (turn.actions.length > 0) book = (await follow(nowAt, isQuiet)) ?? book;
     const all = unfinished(book);
     const unassigned = all.flatMap((series) => assignments(market, series, nowAt));
     const owed = all.map((series) => worthy([...refunds(market, series), ...premiums(market, series)]));

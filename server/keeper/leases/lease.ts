@@ -23,6 +23,13 @@ export interface UnsettledPeriod {
 /** Sends the due calls of a lease, and returns the first period that waits. It invoices none that ends after `lastEndAt`. */
 export type ServeLease = (one: ReadLease, turn: Turn, lastEndAt?: bigint) => Promise<UnsettledPeriod | undefined>;
 
+/** The end of a lease's first period without an invoice. If the call fails, serving the lease reports the error. */
+export async function nextEndAt({ leases }: Contracts, { leaseId, lease }: ReadLease): Promise<bigint | undefined> {
+  const { settledCount, endCount } = lease.status;
+  if (settledCount >= endCount) return undefined;
+  return (await leases.periodAt(leaseId, settledCount).catch(() => undefined))?.untilAt;
+}
+
 export function leaseKeeper(contracts: Contracts, parts: CallerParts): ServeLease {
   const { leases } = contracts;
   let hasOlderLeases: boolean | undefined;
@@ -68,6 +75,7 @@ export function leaseKeeper(contracts: Contracts, parts: CallerParts): ServeLeas
     const open: { periodIndex?: bigint; endedAt?: bigint; cause?: RentCause } = {};
     const doneCount = turn.actions.length;
     const failure = await turn.isolate(`lease ${leaseId}`, async () => {
+      if ((one.nextEndAt ?? 0n) > lastEndAt) return;
       for await (const { period, untilAt, meterTimesAt } of duePeriods(contracts, leaseId, lease, turn.nowAt)) {
         if (untilAt > lastEndAt) break;
         open.periodIndex = period;

@@ -5,9 +5,9 @@ import { ZeroAddress } from "ethers";
 import { formerDebtAssets } from "../../actions/due/arrears.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
-import type { PlainEvent } from "../../protocol/plainEvent.ts";
 import type { Turn } from "../action.ts";
-import { follower } from "../follower.ts";
+import { openFollower } from "../follower.ts";
+import { openHistory, scanLeases } from "./history.ts";
 
 // Chooses the leases of a turn. Anybody can open leases, so only those of facilities are read in every turn. They are
 // found by their lots and by events, without a search. All the rest are read in rotation.
@@ -20,6 +20,8 @@ export interface ReadLease {
   readonly lease: Awaited<ReturnType<Contracts["leases"]["lease"]>>;
   /** The facilities that are or were its payee. */
   readonly facilities: readonly string[];
+  /** The end of its first period without an invoice, if that was read with it. */
+  readonly nextEndAt?: bigint | undefined;
 }
 
 export interface Roll {
@@ -29,22 +31,8 @@ export interface Roll {
   readonly others: readonly ReadLease[];
   /** By lot: the leases that have concerned a facility, the newest first. */
   readonly leaseIds: ReadonlyMap<bigint, readonly bigint[]>;
-}
-
-/** The leases that each payee and each lot has ever had. */
-function openHistory() {
-  const leaseIds = new Map<string, Set<bigint>>();
-  const leaseIdsOf = (key: string | bigint) => leaseIds.get(String(key).toLowerCase()) ?? new Set<bigint>();
-  const note = (key: string | bigint, leaseId: bigint) =>
-    leaseIds.set(String(key).toLowerCase(), leaseIdsOf(key).add(leaseId));
-  const add = (event: PlainEvent<"leases">) => {
-    if (event.name === "Assigned") note(event.args.to, event.args.leaseId);
-    if (event.name === "Opened")
-      for (const key of [event.args.terms.payee, event.args.lotId]) note(key, event.args.leaseId);
-  };
-  /** Each payee and lease that was put on watch. A re-org makes a new history, so all are then read again. */
-  const seenIds = new Set<string>();
-  return { leaseIdsOf, seenIds, add };
+  /** False while neither the events nor all leases are read. A lease of a facility may then be missing. */
+  readonly isWhole: boolean;
 }
 
 /** Returns a function that reads the leases of a turn. `lotsOf` gives the lots that a facility holds or lists. */
@@ -52,10 +40,12 @@ export function leaseRoll(
   contracts: Contracts,
   deployment: Deployment,
   lotsOf: (facility: string) => Promise<readonly bigint[]>,
+  follower = openFollower(contracts.leases.runner!.provider!, deployment),
 ): (turn: Turn) => Promise<Roll> {
   const { leases } = contracts;
   const source = { names: ["leases"] as const, events: ["Opened", "Assigned"], open: openHistory };
-  const follow = follower(leases.runner!.provider!, deployment, source);
+  const follow = follower.follow(source);
+  let scan: ReturnType<typeof scanLeases> | undefined;
   /** The leases that are read in every turn. */
   const watchedIds = new Set<bigint>();
   let history = openHistory();
@@ -103,12 +93,19 @@ export function leaseRoll(
 
   return async ({ nowAt, isolate }) => {
     const lotIds = new Set<bigint>();
-    for (const { address } of deployment.facilities)
-      await isolate(`lots of ${address}`, async () => {
-        for (const lotId of await lotsOf(address)) lotIds.add(lotId);
-      });
+    const addLots = async (address: string) => {
+      for (const lotId of await lotsOf(address)) lotIds.add(lotId);
+    };
+    await Promise.all(
+      deployment.facilities.map(({ address }) => isolate(`lots of ${address}`, () => addLots(address))),
+    );
+    let isWhole = false;
     await isolate("events of the leases", async () => {
-      history = await follow(nowAt, () => true);
+      const followed = await follow(nowAt, () => true);
+      scan = followed === undefined ? (scan ?? scanLeases(contracts, deployment)) : undefined;
+      isWhole = (await scan?.readOn()) ?? true;
+      const known = followed ?? scan!.history;
+      if (known !== history) [history, searchedLotIds] = [known, new Set()];
       const { leaseIdsOf, seenIds } = history;
       for (const { address } of deployment.facilities)
         for (const leaseId of leaseIdsOf(address)) {
@@ -118,7 +115,7 @@ export function leaseRoll(
       // A former lease that is not invoiced to its end can still be assigned to the lot's facility.
       for (const lotId of lotIds)
         if (!searchedLotIds.has(lotId)) for (const leaseId of leaseIdsOf(lotId)) watchedIds.add(leaseId);
-      searchedLotIds = lotIds;
+      searchedLotIds = isWhole ? lotIds : new Set();
     });
     // The events may be half an hour old. A newer lease of a facility is the live lease of one of its lots.
     const liveIds = await Promise.all([...lotIds].map((lotId) => leases.leaseOf(lotId)));
@@ -132,6 +129,7 @@ export function leaseRoll(
       financed: all.filter(({ leaseId }) => watchedIds.has(leaseId)),
       others: all.filter(({ leaseId }) => !watchedIds.has(leaseId)),
       leaseIds: Map.groupBy(existing(lotIdOf.keys()).reverse(), (leaseId) => lotIdOf.get(leaseId)!),
+      isWhole,
     };
   };
 }

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { ZeroAddress, type Provider } from "ethers";
 
-import { follower } from "../../../server/keeper/follower.ts";
+import { openFollower } from "../../../server/keeper/follower.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import type { PlainEvent } from "../../../server/protocol/plainEvent.ts";
 import { DEPLOYMENT, at } from "../../worlds/scripted.ts";
@@ -18,6 +18,7 @@ function following() {
   };
   const hashOf = (number: number) => `${number} ${number >= chain.forkNumber}`;
   const provider = {
+    getBlockNumber: () => Promise.resolve(chain.headNumber),
     getBlock(tag: number | "latest") {
       const number = tag === "latest" ? chain.headNumber : tag;
       return Promise.resolve({ number, hash: hashOf(number), parentHash: hashOf(number - 1) });
@@ -41,11 +42,14 @@ function following() {
     };
     return { marks, add };
   };
-  const follow = follower(provider, { ...DEPLOYMENT, chainId: 1, startBlock: 2 }, { names: ["currencies"], open });
+  const follow = openFollower(provider, { ...DEPLOYMENT, chainId: 1, startBlock: 2 }).follow({
+    names: ["currencies"],
+    open,
+  });
   /** The book at a time, after the chain has changed. */
   const readAt = async (nowAt: number, changes: Partial<typeof chain> = {}, isQuiet = false) => {
     Object.assign(chain, changes);
-    return (await follow(BigInt(nowAt), () => isQuiet)).marks.join(" ");
+    return (await follow(BigInt(nowAt), () => isQuiet))!.marks.join(" ");
   };
   return { chain, readAt };
 }

@@ -57,6 +57,7 @@ describe("the keeper's requests", function () {
     const ranges: number[][] = [];
     let head = 0;
     const provider = {
+      getBlockNumber: () => Promise.resolve(head),
       getBlock(tag: number | "latest") {
         const number = tag === "latest" ? head : tag;
         return Promise.resolve({ number, hash: String(number) });
