@@ -118,7 +118,7 @@ services:
     volumes:
       - ./deployment:/etc/rackbond:ro
       - ./secrets/keeper:/run/secrets/rackbond:ro
-      - keeper:/var/lib/rackbond/data
+      - keeper:/var/lib/rackbond/data # with the kept search of the chain's events
 
   api:
     <<: *server

@@ -54,6 +54,7 @@ objects:
 keeper:
   enabled: true
   secret: keeper
+  # It holds the kept search of the chain's events, without which each start searches the whole history.
   dataSize: 1Gi
   resources: { requests: { cpu: 50m, memory: 256Mi } }
   settings:
@@ -66,6 +67,7 @@ prove:
   everySec: 14400
   # Addresses that serve the published files. Empty: api.publicUrl, and the `url` of each of the oracles.
   files: []
+  # Its kept search holds every report: about 12 MB a year for each lot.
   dataSize: 1Gi
   resources: { requests: { cpu: 50m, memory: 256Mi } }
   settings:
