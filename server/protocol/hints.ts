@@ -1,5 +1,7 @@
 import { toQuantity } from "ethers";
 
+import { portalParts } from "./portalParts.ts";
+
 // Asks a portal in which blocks it has seen some events. Nothing in its answer is believed: searches.ts reads those blocks
 // at the user's own node, and compares the result with the contracts.
 
@@ -12,8 +14,8 @@ export interface EventFilter {
 /** Sends `eth_getLogs` to the portal's `POST /v1/chain/reads`. It throws the portal's refusal, with its code and facts. */
 export type AskPortal = (search: EventFilter & { fromBlock: string; toBlock: string }) => Promise<readonly unknown[]>;
 
-/** A portal answers with up to 10,000 events at a time. These limits keep a false one from making the questions endless. */
-const MOST = { count: 1_000, ms: 120_000 };
+/** A false portal could give its answer in many slow parts. */
+const MOST_MS = 120_000;
 
 /** The blocks that a portal names for a filter, ascending and each once. Throws if it gives no such list. */
 export async function hintedBlocks(
@@ -22,23 +24,16 @@ export async function hintedBlocks(
   [fromBlock, toBlock]: readonly [number, number],
 ): Promise<number[]> {
   const blocks = new Set<number>();
-  let [from, to] = [fromBlock, toBlock];
-  const untilMs = Date.now() + MOST.ms;
-  for (let count = 0; from <= toBlock; count++) {
-    if (count === MOST.count || Date.now() > untilMs) throw new Error("its answer has too many parts");
-    try {
-      for (const log of await ask({ address, topics, fromBlock: toQuantity(from), toBlock: toQuantity(to) })) {
-        const block = Number((log as { blockNumber: string }).blockNumber);
-        if (!Number.isInteger(block) || block < from || block > to) throw new Error("it names other blocks");
-        blocks.add(block);
-      }
-      [from, to] = [to + 1, toBlock];
-    } catch (error) {
-      const { code, facts } = error as { code?: string; facts?: { toBlock?: string } };
-      const last = Number(facts?.toBlock);
-      if (code !== "Chain_SearchTooLarge" || !Number.isInteger(last) || last < from || last >= to) throw error;
-      to = last;
+  const untilMs = Date.now() + MOST_MS;
+  const inTime: AskPortal = (search) =>
+    Date.now() > untilMs ? Promise.reject(new Error("its answer has too many parts")) : ask(search);
+  const whole = { address, topics, fromBlock: toQuantity(fromBlock), toBlock: toQuantity(toBlock) };
+  for await (const part of portalParts(inTime, whole))
+    for (const log of part.logs) {
+      const block = Number((log as { blockNumber: string }).blockNumber);
+      const isInPart = block >= Number(part.fromBlock) && block <= Number(part.toBlock);
+      if (!Number.isInteger(block) || !isInPart) throw new Error("it names other blocks");
+      blocks.add(block);
     }
-  }
   return [...blocks].sort((a, b) => a - b);
 }

@@ -9,7 +9,12 @@ export interface NodeHabits {
   readonly blockMs?: number;
   /** The most blocks of a search. MetaMask's node takes 10,000, which is more than a test's chain has. */
   readonly searchCount?: number;
+  /** The node's block number is higher by this many empty blocks, which would take too long to mine. */
+  readonly emptyCount?: number;
 }
+
+/** A page looks for real blocks up to this far beyond the wallet's. */
+const AHEAD_COUNT = 100;
 
 /** The methods that name a block, with the place of that parameter. */
 const BLOCK_PLACES: Partial<Record<string, number>> = {
@@ -21,7 +26,8 @@ const BLOCK_PLACES: Partial<Record<string, number>> = {
   eth_getTransactionCount: 1,
 };
 
-export function walletNode(node: Eip1193Provider, { blockMs = 20_000, searchCount = 500 }: NodeHabits = {}) {
+export function walletNode(node: Eip1193Provider, habits: NodeHabits = {}) {
+  const { blockMs = 20_000, searchCount = 500, emptyCount = 0 } = habits;
   let known: { number: number; atMs: number; told?: Promise<unknown> } = { number: 0, atMs: -Infinity };
   const look = async () => {
     const number = Number(await node.request({ method: "eth_blockNumber" }));
@@ -36,7 +42,7 @@ export function walletNode(node: Eip1193Provider, { blockMs = 20_000, searchCoun
     if (method === "eth_blockNumber") {
       // The node's first answer is kept as long as the block, and can be ahead of it.
       await head();
-      return await (known.told ??= node.request({ method }));
+      return toQuantity(Number(await (known.told ??= node.request({ method }))) + emptyCount);
     }
     if (method === "eth_getLogs") {
       const [{ fromBlock = "latest", toBlock = "latest", blockHash }] = params as [Partial<Record<string, string>>];
@@ -46,7 +52,8 @@ export function walletNode(node: Eip1193Provider, { blockMs = 20_000, searchCoun
         throw new RpcError(-32_602, `range ${to! - from!} exceeds limit of ${searchCount}`);
     }
     const place = BLOCK_PLACES[method];
-    if (place !== undefined && (params[place] ?? "latest") === "latest") {
+    const isEmpty = place !== undefined && emptyCount > 0 && Number(params[place]) > known.number + AHEAD_COUNT;
+    if (place !== undefined && (isEmpty || (params[place] ?? "latest") === "latest")) {
       const kept = await head();
       return await node.request({ method, params: params.toSpliced(place, 1, kept) }).catch(async (error: unknown) => {
         // A test lets days pass in seconds, and its chain then forgets the state of the kept block.

@@ -2,6 +2,7 @@ import { Button, Text } from "@mantine/core";
 import { lazy, Suspense, useEffect, useEffectEvent, useState, type RefObject } from "react";
 import { Link, useLocation } from "wouter";
 import { useShowDialog } from "../components/DialogPlace.tsx";
+import { LongSearch, useLongSearches } from "../components/LongSearch.tsx";
 import { returnFocus } from "../components/Opened.tsx";
 import { Loading } from "../components/States.tsx";
 import { WrongChain } from "../components/WrongChain.tsx";
@@ -45,7 +46,8 @@ export function Dialog({ action, opener }: DialogProps) {
   const show = useShowDialog();
   const { isOnChain } = useWallet();
   const openChain = useChain();
-  const { stage, isPageRead, preview, confirm, sendSingly } = useAction(action, openChain!);
+  const searches = useLongSearches();
+  const { stage, isPageRead, preview, confirm, sendSingly } = useAction(action, () => openChain!(searches.begin()));
   const [label] = useState(action.current.title);
   const title = say(label);
   const onClose = () => show(undefined);
@@ -71,6 +73,8 @@ export function Dialog({ action, opener }: DialogProps) {
   const rowCount = plan?.effects.filter(({ rank }) => rank === undefined).length ?? 0;
   const isWide = stage.name !== "done" && stage.name !== "halted" && rowCount > NARROW_ROW_COUNT;
   const onPreview = () => (isConnected ? void preview() : onClose());
+  // A plan may have gone on without a search, and then has only a warning.
+  const searchNote = <LongSearch of={searches} onAgain={hasBegun ? undefined : onPreview} />;
   const content = () => {
     if (stage.name === "done") return <Ending title={title} of={stage.of} onClose={onClose} />;
     if (stage.name === "saved") return <Saved heading={heading} stage={stage} onClose={onClose} />;
@@ -88,7 +92,16 @@ export function Dialog({ action, opener }: DialogProps) {
     }
     if (stage.name === "running" || (stage.name === "planned" && isOnChain !== false)) {
       const [onConfirm, onSingly] = [() => void confirm(stage.of), () => sendSingly(stage.of)];
-      return <Preview title={heading} stage={stage} onConfirm={onConfirm} onSingly={onSingly} onClose={onClose} />;
+      return (
+        <Preview
+          title={heading}
+          stage={stage}
+          note={searchNote}
+          onConfirm={onConfirm}
+          onSingly={onSingly}
+          onClose={onClose}
+        />
+      );
     }
     const isRefused = stage.name === "refused" && isOnChain !== false;
     const isPlanning = !isRefused && isOnChain !== false;
@@ -100,6 +113,7 @@ export function Dialog({ action, opener }: DialogProps) {
         </div>
         {isPlanning && <Loading lineCount={3} />}
         {isRefused && <Failure failure={stage.failure} />}
+        {searchNote}
         <div className="dialog-buttons">
           <Button size="md" variant="default" onClick={onClose}>
             {words.cancel}

@@ -1,5 +1,5 @@
 import { Alert, Button, Checkbox, Text } from "@mantine/core";
-import { useState } from "react";
+import { useState, type ReactNode } from "react";
 import { Link } from "wouter";
 import { When } from "../components/When.tsx";
 import { useLanguage, useWords } from "../language.tsx";
@@ -17,13 +17,15 @@ import type { Stage } from "./useAction.ts";
 interface PreviewProps {
   title: string;
   stage: Extract<Stage, { name: "planned" | "running" }>;
+  /** Is shown below the effects and their warnings. */
+  note: ReactNode;
   onConfirm: () => void;
   onSingly: () => void;
   onClose: () => void;
 }
 
 /** What an action will ask and change, until its last step is done. */
-export function Preview({ title, stage, onConfirm, onSingly, onClose }: PreviewProps) {
+export function Preview({ title, stage, note, onConfirm, onSingly, onClose }: PreviewProps) {
   const words = useWords(dialogWords);
   const slow = useWords(slowWords);
   const say = useLabels();
@@ -63,6 +65,7 @@ export function Preview({ title, stage, onConfirm, onSingly, onClose }: PreviewP
       </div>
       <Steps stage={stage} />
       <Effects plan={plan} />
+      {note}
       {needsConsent && (
         <Alert color="red">
           {plan.farPrice && (

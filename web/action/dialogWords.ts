@@ -94,8 +94,6 @@ export const dialogWords = inBoth({
       Server_Behind: "The server has not read your last transaction yet. Try again in a minute.",
       Wallet_Behind:
         "Your wallet's node does not have the block that this page shows. Wait a minute, or choose another node in the wallet's network settings.",
-      Wallet_NarrowSearch:
-        "Your wallet's node searches too few blocks at a time for this. Choose another node in the wallet's network settings.",
     },
     // The ending
     paidAndGot: (paid: string, got: string) => `You gave ${paid} and received ${got}.`,
@@ -199,8 +197,6 @@ export const dialogWords = inBoth({
         "サーバーは直前のトランザクションをまだ読み込んでいません。1分ほど待ってから、もう一度お試しください。",
       Wallet_Behind:
         "ウォレットのノードに、このページが表示しているブロックがまだありません。少し待つか、ウォレットのネットワーク設定で別のノードを選んでください。",
-      Wallet_NarrowSearch:
-        "ウォレットのノードは、一度に検索できるブロック数が少なすぎます。ウォレットのネットワーク設定で別のノードを選んでください。",
     },
     paidAndGot: (paid, got) => `${paid}を送り、${got}を受け取りました。`,
     paid: (paid) => `${paid}を送りました。`,

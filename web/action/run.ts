@@ -54,7 +54,10 @@ export async function goOn(run: Run, on: Running): Promise<void> {
       });
       run.open = undefined;
       run.receipts.push(...receipts);
-      for (const { blockNumber } of receipts) noteOwnBlock(blockNumber);
+      for (const receipt of receipts) {
+        noteOwnBlock(receipt.blockNumber);
+        on.chain.keepTo(receipt);
+      }
       for (let place = prompt.from; place < prompt.until; place++) run.hashes[place] = receipts.at(-1)!.hash;
     }
     run.doneCount = prompt.until;

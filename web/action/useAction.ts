@@ -51,6 +51,7 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
   const [isPageRead, setPageRead] = useState(false);
   const mined = useRef(new Set<string>());
   const isLeft = useRef(false);
+  const previewCount = useRef(0);
   const { store } = useSaved();
   const { isNamed, account } = useWallet();
   // The action was made from the figures of the account that opened the dialog.
@@ -87,9 +88,16 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
     }
   };
 
+  /** The visitor can ask for a new preview while one still searches. Only the last one is shown. */
+  const showPlanned = async () => {
+    const place = ++previewCount.current;
+    const next = await beforeRefreshes(planned());
+    if (place === previewCount.current) setStage(next);
+  };
+
   const preview = async () => {
     setStage({ name: "planning" });
-    setStage(await beforeRefreshes(planned()));
+    await showPlanned();
   };
 
   const singly = (of: Prepared): Prepared => {
@@ -165,10 +173,10 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
     plan.finish?.(run.receipts).catch(reportError);
   };
 
-  const begin = useEffectEvent(planned);
+  const begin = useEffectEvent(showPlanned);
   useEffect(() => {
     isLeft.current = false;
-    void beforeRefreshes(begin()).then(setStage);
+    void begin();
     return () => void (isLeft.current = true);
   }, []);
   const sendSingly = (of: Prepared) => setStage({ name: "planned", of: singly(of) });

@@ -10,11 +10,12 @@ import { gasLimitOn } from "../../server/protocol/gasLimit.ts";
 import { failureOf, openChain, type Chain } from "../wallet/chain.ts";
 import type { Eip1193Provider } from "../wallet/eip1193.ts";
 import { untilMined } from "../wallet/following.ts";
+import { patientWallet } from "../wallet/patientWallet.ts";
 import { switchWallet } from "../wallet/walletChain.ts";
 import { discoverWallets } from "../wallet/walletDiscovery.ts";
 import { WalletProblem } from "../wallet/walletFault.ts";
+import type { SearchWatch } from "../wallet/walletLogs.ts";
 import { ENGLISH_FAULTS } from "../words/walletFaults.ts";
-import { patientWallet } from "./patientWallet.ts";
 import { ask, button, chosen, element, part, showHoldings, showLine } from "./view.ts";
 
 // The exit page: one file that talks to a wallet and to nothing else (docs/guide/leaving.md).
@@ -27,6 +28,19 @@ const FAULTS: Readonly<Record<string, string>> = {
   Transaction_Reverted: `The transaction failed in its block. ${AGAIN}`,
   Transaction_Pending: "It is not in a block yet. Wait until your wallet shows the outcome, then start again.",
   Transaction_Unseen: "The chain does not answer. Wait until your wallet shows the outcome, then start again.",
+  Wallet_NarrowSearch:
+    "This needs the chain's whole history, and your wallet's node searches too few blocks at a time. Choose a node that takes 10,000 blocks or more in the wallet's network settings, and connect again.",
+};
+
+/** Without a portal there is no other answer, so a search may take hours: six years of Base at 10,000 blocks a range. */
+const WATCH: SearchWatch = {
+  maxRangeCount: 100_000,
+  onProgress(share) {
+    const text = `Searching the chain's history: ${Math.floor(100 * share)}%. Keep this page open. A node that takes more blocks at a time is faster, and the command rackbond-exit can go on after an interruption.`;
+    // A screen reader repeats the line whenever it is set.
+    if (part("status").textContent !== text) part("status").textContent = text;
+  },
+  onEnd: () => void (part("status").textContent = "Working…"),
 };
 
 let deployment: Deployment | undefined;
@@ -80,11 +94,10 @@ async function connect(wallet: Eip1193Provider): Promise<void> {
   part("steps").replaceChildren();
   const [account] = (await wallet.request({ method: "eth_requestAccounts" })) as string[];
   if (account === undefined) throw new WalletProblem("Wallet_Locked");
-  const patient = patientWallet(wallet, deployment.startBlock);
   // The deployment file names no node, so the page cannot add the chain to a wallet.
-  if (Number(await patient.request({ method: "eth_chainId" })) !== deployment.chainId)
+  if (Number(await patientWallet(wallet).request({ method: "eth_chainId" })) !== deployment.chainId)
     await switchWallet(wallet, deployment.chainId, () => Promise.reject(new WalletProblem("Wallet_UnknownChain")));
-  const chain = await openChain(patient, getAddress(account), deployment);
+  const chain = await openChain(wallet, getAddress(account), deployment, { watch: WATCH });
   const holder = await openHolder(deployment, chain.provider, chain.account);
   const rowOf = (verb: Verb) =>
     element(
@@ -107,7 +120,7 @@ async function run(verb: Verb, holder: Holder, chain: Chain): Promise<void> {
 }
 
 async function offer(
-  { signer, provider, chainId }: Chain,
+  { signer, provider, chainId, keepTo }: Chain,
   { text, to, data }: Step,
   effects: readonly string[] = [],
 ): Promise<boolean> {
@@ -118,7 +131,8 @@ async function offer(
   if (!isAgreed) return false;
   // The gas of interest and appraisals depends a little on the block's time.
   const gasLimit = await gasLimitOn(provider, await signer.estimateGas({ to, data }), data);
-  const { hash } = await untilMined(provider, await signer.sendTransaction({ to, data, gasLimit, chainId }));
-  outcome.textContent = `Done: ${hash}`;
+  const receipt = await untilMined(provider, await signer.sendTransaction({ to, data, gasLimit, chainId }));
+  keepTo(receipt);
+  outcome.textContent = `Done: ${receipt.hash}`;
   return true;
 }

@@ -1,37 +1,24 @@
-import { BrowserProvider } from "ethers";
 import { contractsAt, explainRevert, type Contracts } from "../../server/protocol/contracts.ts";
 import type { Addresses, PublicDeployment } from "../../server/protocol/deployment.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
 import { catchUpWithNode } from "./catchUp.ts";
 import type { Eip1193Provider } from "./eip1193.ts";
-import { gatheredReads } from "./gatheredReads.ts";
-import { NARROW_SEARCH, rangedLogs } from "./rangedLogs.ts";
-import { timedWallet } from "./timedWallet.ts";
-import { codesIn, walletFaultOf, WalletProblem } from "./walletFault.ts";
+import { walletFaultOf, WalletProblem } from "./walletFault.ts";
+import { openNode, type NodeOptions, type WalletNode } from "./walletNode.ts";
 import { WalletSigner } from "./walletSigner.ts";
 
 // Access to the chain through the wallet. This module is loaded only when something is sent, signed or read from a
 // contract.
 
 /** The chain as a connected account sees it: it signs for these contracts, and they answer at the newest block. */
-export interface Chain {
+export interface Chain extends WalletNode {
   contracts: Contracts;
   deployment: PublicDeployment;
   addresses: Addresses;
-  /** For the requests that ethers does not know. */
-  wallet: Eip1193Provider;
-  provider: BrowserProvider;
   signer: WalletSigner;
   /** With its checksum, as contracts and events give addresses. A wallet may spell it in lower case. */
   account: string;
   chainId: number;
-  /** Runs work that only reads, with few requests. Each question keeps its first answer until the work ends. */
-  reading: <T>(work: () => Promise<T>) => Promise<T>;
-}
-
-/** The wallet's node, with limits on the time of a read and on the range of a search. Every page reads through this. */
-export function nodeOf(wallet: Eip1193Provider, startBlock: number): Eip1193Provider {
-  return timedWallet(rangedLogs(wallet, startBlock));
 }
 
 /** Opens the chain through a wallet's provider. */
@@ -39,35 +26,14 @@ export async function openChain(
   wallet: Eip1193Provider,
   account: string,
   deployment: PublicDeployment,
+  options?: NodeOptions,
 ): Promise<Chain> {
-  const node = nodeOf(wallet, deployment.startBlock);
-  let asked = node;
-  const switching: Eip1193Provider = { request: (call) => asked.request(call) };
-  const provider = new BrowserProvider(switching, deployment.chainId, { cacheTimeout: -1 });
-  const reading = async <T>(work: () => Promise<T>) => {
-    asked = gatheredReads(node);
-    try {
-      return await work();
-    } finally {
-      asked = node;
-      await provider.getNetwork(); // throws if the wallet has changed to another chain meanwhile
-    }
-  };
   await demandSelected({ wallet, account });
-  const signer = new WalletSigner(provider, account);
+  const node = openNode(wallet, deployment, options);
+  const signer = new WalletSigner(node.provider, account);
   const { addresses, chainId } = deployment;
   const contracts = contractsAt(addresses, signer);
-  return {
-    contracts,
-    deployment,
-    addresses,
-    wallet: node,
-    provider,
-    signer,
-    account: signer.address,
-    chainId,
-    reading,
-  };
+  return { ...node, contracts, deployment, addresses, signer, account: signer.address, chainId };
 }
 
 /** Throws unless the wallet is open and has this account selected. */
@@ -119,7 +85,6 @@ export function failureOf(error: unknown): FailedAction {
   if (error instanceof Refusal && error.cause !== undefined) return failureOf(error.cause);
   const refusal = error instanceof Refusal ? error : explainRevert(error);
   if (refusal !== undefined) return new FailedAction(refusal.code, textsOf(refusal.facts), refusal.message);
-  if (codesIn(error).includes(NARROW_SEARCH)) return new FailedAction("Wallet_NarrowSearch", {});
   const fault = walletFaultOf(error);
   if (fault !== undefined) return new FailedAction(fault, {});
   const {
@@ -137,6 +102,7 @@ export function failureOf(error: unknown): FailedAction {
     info?: { error?: { message?: string } };
     error?: { message?: string };
   };
+  if (code === "Chain_NodeLate") return new FailedAction("Wallet_Behind", {});
   // ethers reports any error of a node during a call as "missing revert data".
   if (code === "CALL_EXCEPTION" && shortMessage === "missing revert data" && info?.error?.message !== undefined)
     return new FailedAction(code, {}, info.error.message);

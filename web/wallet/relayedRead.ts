@@ -1,3 +1,4 @@
+import { portalParts } from "../../server/protocol/portalParts.ts";
 import type { LogSearch } from "../../server/schemas/chainReads.ts";
 import type { RelayAnswer } from "../../server/schemas/demo.ts";
 
@@ -6,7 +7,6 @@ export type Relay = (body: object) => Promise<RelayAnswer>;
 
 interface Refused {
   readonly code?: string;
-  readonly facts?: Readonly<Record<string, string>>;
   readonly retrySec?: number;
 }
 
@@ -20,15 +20,10 @@ export async function relayedRead(relay: Relay, method: string, params: unknown)
 }
 
 async function search(relay: Relay, filter: LogSearch): Promise<unknown[]> {
-  try {
-    return (await read(relay, { method: "eth_getLogs", params: [filter] })) as unknown[];
-  } catch (error) {
-    const { code, facts } = error as Refused;
-    if (code !== "Chain_SearchTooLarge") throw error;
-    const last = Number(facts?.["toBlock"]);
-    const first = await search(relay, { ...filter, toBlock: `0x${last.toString(16)}` });
-    return first.concat(await search(relay, { ...filter, fromBlock: `0x${(last + 1).toString(16)}` }));
-  }
+  const ask = (part: LogSearch) => read(relay, { method: "eth_getLogs", params: [part] }) as Promise<unknown[]>;
+  let logs: unknown[] = [];
+  for await (const part of portalParts(ask, filter)) logs = logs.concat(part.logs);
+  return logs;
 }
 
 async function read(relay: Relay, body: object): Promise<unknown> {

@@ -1,7 +1,7 @@
-import { REQUEST_MS, TRANSFER_MS } from "../../server/protocol/timedFetch.ts";
+import { REQUEST_MS } from "../../server/protocol/timedFetch.ts";
 import type { Eip1193Provider } from "./eip1193.ts";
 
-const READS = /^eth_(get|call|estimateGas|blockNumber|chainId|gasPrice|maxPriorityFeePerGas)/;
+export const READS = /^eth_(get|call|estimateGas|blockNumber|chainId|gasPrice|maxPriorityFeePerGas)/;
 
 /** A wallet whose reads of the chain have a time limit. What a person must confirm has none, as it could still be sent. */
 export function timedWallet(wallet: Eip1193Provider, readMs = REQUEST_MS): Eip1193Provider {
@@ -10,9 +10,8 @@ export function timedWallet(wallet: Eip1193Provider, readMs = REQUEST_MS): Eip11
       const answer = wallet.request(call);
       if (!READS.test(call.method)) return answer;
       return new Promise((resolve, reject) => {
-        const giveUp = () => reject(new Error(`the wallet's node timed out on ${call.method}; try again`));
-        // A search may be made of many requests.
-        const timer = setTimeout(giveUp, call.method === "eth_getLogs" ? TRANSFER_MS : readMs);
+        const message = `the wallet's node timed out on ${call.method}; try again`;
+        const timer = setTimeout(() => reject(Object.assign(new Error(message), { code: "ETIMEDOUT" })), readMs);
         void answer.then(resolve, reject).finally(() => clearTimeout(timer));
       });
     },

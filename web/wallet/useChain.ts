@@ -1,17 +1,17 @@
 import { useAnswer } from "../api/api.tsx";
 import { previewEnded, visit } from "../api/pace.ts";
 import type { Chain } from "./chain.ts";
-import { readingWallet } from "./namedAccount.ts";
 import { useWallet } from "./wallet.tsx";
+import type { SearchWatch } from "./walletLogs.ts";
 
 /** A function that opens the chain for the account in use; undefined without one. */
-export function useChain(): (() => Promise<Chain>) | undefined {
+export function useChain(): ((watch?: SearchWatch) => Promise<Chain>) | undefined {
   const { wallet, account } = useWallet();
   const deployment = useAnswer("/v1/deployment").data;
   if (account === undefined || deployment === undefined) return undefined;
-  return async () => {
-    const { openChain } = await import("./chain.ts");
-    return openChain(wallet?.provider ?? readingWallet(account, deployment.chainId), account, deployment);
+  return async (watch) => {
+    const { openPortalChain } = await import("./portalChain.ts");
+    return openPortalChain(wallet?.provider, account, deployment, watch);
   };
 }
 

@@ -9,7 +9,6 @@ import { visit } from "../api/pace.ts";
 import { DEMO_WALLET, keptWallet, type DemoWallet } from "../demo/keptWallet.ts";
 import { askChallenge } from "./challenge.ts";
 import type { AnnouncedWallet, Eip1193Provider } from "./eip1193.ts";
-import { switchWallet } from "./walletChain.ts";
 import { discoverWallets } from "./walletDiscovery.ts";
 import { walletFaultOf, WalletProblem } from "./walletFault.ts";
 
@@ -146,8 +145,10 @@ export function WalletProvider({ children }: { children: ReactNode }) {
     const askAgain = () => client.invalidateQueries({ queryKey: [API_KEY] });
     const switchChain = async (provider: Eip1193Provider) => {
       const { chainId: wanted } = deployment ?? (await ask("/v1/deployment"));
-      if (Number(await provider.request({ method: "eth_chainId" })) !== wanted)
+      if (Number(await provider.request({ method: "eth_chainId" })) !== wanted) {
+        const { switchWallet } = await import("./walletChain.ts");
         await switchWallet(provider, wanted, () => ask("/v1/chain"));
+      }
       setChainId(wanted);
     };
     const signInWith = async (provider: Eip1193Provider, address: string) => {

@@ -1,3 +1,5 @@
+import type { RpcError } from "../../server/protocol/nodeError.ts";
+
 // Why a wallet did not do what it was asked to do. Wallets report the same fault in different forms, and ethers wraps
 // them once more.
 
@@ -9,7 +11,8 @@ export type WalletFault =
   | "Wallet_UnknownChain"
   | "Wallet_OtherChain"
   | "Wallet_Offline"
-  | "Wallet_NoGas";
+  | "Wallet_NoGas"
+  | "Wallet_NarrowSearch";
 
 /** A fault that the portal itself found, for example a wallet that stays on another chain. */
 export class WalletProblem extends Error {
@@ -41,6 +44,8 @@ const FAULTS = new Map<unknown, WalletFault>([
   [UNKNOWN_CHAIN, "Wallet_UnknownChain"],
   ["NETWORK_ERROR", "Wallet_OtherChain"],
   ["INSUFFICIENT_FUNDS", "Wallet_NoGas"],
+  // The portal's own code, once ethers has wrapped it.
+  ["Wallet_NarrowSearch", "Wallet_NarrowSearch"],
 ]);
 const BUSY = -32002;
 /** Where wallets, their relays and ethers put the error that they pass on. */
@@ -53,6 +58,16 @@ export function walletFaultOf(error: unknown): WalletFault | undefined {
   return reportsIn(error, DEPTH)
     .map(faultIn)
     .findLast((fault) => fault !== undefined);
+}
+
+/**
+ * The answer of a wallet's node, which some wallets put inside their own error. Undefined if the error is the wallet's
+ * own, or one of the portal, whose codes are names.
+ */
+export function nodeErrorIn(error: unknown): RpcError | undefined {
+  const reports = reportsIn(error, DEPTH);
+  if (typeof reports[0]?.code === "string" || walletFaultOf(error) !== undefined) return undefined;
+  return reports.findLast(({ message }) => typeof message === "string") as RpcError | undefined;
 }
 
 /** The codes of an error and of those inside it. */

@@ -1,4 +1,4 @@
-import { BrowserProvider } from "ethers";
+import type { BrowserProvider } from "ethers";
 import type { Epoch } from "../../../server/schemas/api.ts";
 import { chainEvidence, filedReport, registeredKeys, type SearchOrigin } from "../../../server/audit/chainEvidence.ts";
 import type { DeviceProof } from "../../../server/protocol/telemetry/proof.ts";
@@ -7,15 +7,18 @@ import { demand } from "../../../server/protocol/refusal.ts";
 import type { Report } from "../../../server/protocol/telemetry/report.ts";
 import { visit } from "../../api/pace.ts";
 import { catchUp } from "../../wallet/catchUp.ts";
-import { nodeOf } from "../../wallet/chain.ts";
 import type { Eip1193Provider } from "../../wallet/eip1193.ts";
+import { PORTAL } from "../../wallet/portalChain.ts";
+import { openNode } from "../../wallet/walletNode.ts";
 import { identitiesUnder, type NamedReport } from "./evidence.ts";
 
 /** The wallet's node, once it has the page's block. Before that it would deny the newest report. */
 async function providerOf(wallet: Eip1193Provider, { startBlock = 0 }: SearchOrigin): Promise<BrowserProvider> {
-  const node = nodeOf(wallet, startBlock);
-  await catchUp(node, visit.blockNumber);
-  return new BrowserProvider(node, undefined, { cacheTimeout: -1 });
+  // The check itself says if the wallet is on another chain than the proof.
+  const walletChainId = Number(await wallet.request({ method: "eth_chainId" }));
+  const node = openNode(wallet, { chainId: walletChainId, startBlock }, { portal: PORTAL });
+  await catchUp(node.wallet, visit.blockNumber);
+  return node.provider;
 }
 
 /** The chain's facts about a proof, through the node that the visitor's wallet uses. */

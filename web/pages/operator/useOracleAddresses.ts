@@ -1,7 +1,6 @@
 import { useQuery } from "@tanstack/react-query";
 import { ZeroAddress } from "ethers";
 import { useAnswer } from "../../api/api.tsx";
-import { readingWallet } from "../../wallet/namedAccount.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
 
 export interface OracleAddresses {
@@ -23,12 +22,12 @@ export function useOracleAddresses(): OracleAddresses {
     queryKey: ["oracle cards", served, account],
     enabled: deployment !== undefined && Array.isArray(served),
     queryFn: async () => {
-      const [{ openChain }, { signerCards }] = await Promise.all([
-        import("../../wallet/chain.ts"),
+      const [{ openPortalChain }, { signerCards }] = await Promise.all([
+        import("../../wallet/portalChain.ts"),
         import("../../../server/protocol/signerCards.ts"),
       ]);
       const { chainId } = deployment!;
-      const chain = await openChain(wallet?.provider ?? readingWallet(account, chainId), account, deployment!);
+      const chain = await openPortalChain(wallet?.provider, account, deployment!);
       return signerCards(served!, chainId, await chain.reading(() => chain.contracts.telemetry.signers()));
     },
   });

@@ -1,5 +1,5 @@
 import { Button, Stack } from "@mantine/core";
-import { useState } from "react";
+import { useId, useState } from "react";
 import { EvidenceText } from "../../../components/Badges.tsx";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { DoubledBoard } from "../../../../server/audit/servedLots.ts";
@@ -7,6 +7,7 @@ import { useAnswer } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Hint } from "../../../components/Hint.tsx";
+import { LongSearch, useLongSearches } from "../../../components/LongSearch.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered } from "../../../components/States.tsx";
 import { countText } from "../../../format.ts";
@@ -53,40 +54,47 @@ function Search({ lots }: { lots: readonly LotDetail[] }) {
   const words = useWords(duplicatesWords);
   const { language } = useLanguage();
   const openChain = useChain();
+  const searches = useLongSearches();
+  const ownChain = openChain && (() => openChain(searches.begin()));
+  // A result may be the portal's, so it is not kept for a later visit, which would lack that mark.
+  const visitId = useId();
   // Boards are compared again only if a root has changed. The rest of a lot is taken from the newest list.
   const searched = useComputed(
-    ["doubled boards", lots.map(({ identityRoot }) => identityRoot).join(), openChain !== undefined],
-    async () => await (await import("./search.ts")).searchDuplicates(lots, openChain),
+    ["doubled boards", visitId, lots.map(({ identityRoot }) => identityRoot).join(), openChain !== undefined],
+    async () => await (await import("./search.ts")).searchDuplicates(lots, ownChain),
   );
   const newest = (lot: LotDetail) => lots.find(({ lotId }) => lotId === lot.lotId) ?? lot;
   return (
-    <Answered of={searched}>
-      {({ doubled, boardCount, lotCount, uncomparedIds, lacksFormer }) => (
-        <>
-          <Stack gap="xs" mb={doubled.length > 0 ? "xl" : 0}>
-            <Notice
-              tone={doubled.length > 0 ? "bad" : uncomparedIds.length > 0 || lacksFormer ? "warn" : "good"}
-              title={doubled.length > 0 ? words.found(countText(doubled.length, language)) : words.none}
-            >
-              {words.noneHint(countText(boardCount, language), countText(lotCount, language))}{" "}
-              {uncomparedIds.length > 0 && words.uncompared(uncomparedIds.join(", "))}{" "}
-              {lacksFormer && words.lacksFormer}
-            </Notice>
-            <Hint>{words.beyond}</Hint>
-          </Stack>
-          {doubled.map(({ places: [a, b], ...board }) => (
-            <Pair
-              key={`${a.lot.lotId} ${b.lot.lotId}`}
-              {...board}
-              places={[
-                { ...a, lot: newest(a.lot) },
-                { ...b, lot: newest(b.lot) },
-              ]}
-            />
-          ))}
-        </>
-      )}
-    </Answered>
+    <>
+      <LongSearch of={searches} onAgain={searched.retry} mb="md" />
+      <Answered of={searched}>
+        {({ doubled, boardCount, lotCount, uncomparedIds, lacksFormer }) => (
+          <>
+            <Stack gap="xs" mb={doubled.length > 0 ? "xl" : 0}>
+              <Notice
+                tone={doubled.length > 0 ? "bad" : uncomparedIds.length > 0 || lacksFormer ? "warn" : "good"}
+                title={doubled.length > 0 ? words.found(countText(doubled.length, language)) : words.none}
+              >
+                {words.noneHint(countText(boardCount, language), countText(lotCount, language))}{" "}
+                {uncomparedIds.length > 0 && words.uncompared(uncomparedIds.join(", "))}{" "}
+                {lacksFormer && words.lacksFormer}
+              </Notice>
+              <Hint>{words.beyond}</Hint>
+            </Stack>
+            {doubled.map(({ places: [a, b], ...board }) => (
+              <Pair
+                key={`${a.lot.lotId} ${b.lot.lotId}`}
+                {...board}
+                places={[
+                  { ...a, lot: newest(a.lot) },
+                  { ...b, lot: newest(b.lot) },
+                ]}
+              />
+            ))}
+          </>
+        )}
+      </Answered>
+    </>
   );
 }
 

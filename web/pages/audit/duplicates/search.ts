@@ -5,8 +5,8 @@ import { doubledBoards, formerDoubles, withBoards } from "../../../../server/aud
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import { deviceLists } from "../../../action/deviceLists.ts";
 import { ask } from "../../../api/api.tsx";
-import { openChain, type Chain } from "../../../wallet/chain.ts";
-import { readingWallet } from "../../../wallet/namedAccount.ts";
+import type { Chain } from "../../../wallet/chain.ts";
+import { openPortalChain } from "../../../wallet/portalChain.ts";
 import { readPath } from "../evidence.ts";
 
 /** Compares the present lists of the live lots, and the former lists that still count. */
@@ -34,6 +34,5 @@ async function countingListings(open: () => Promise<Chain>) {
 }
 
 async function visitorsChain(): Promise<Chain> {
-  const deployment = await ask("/v1/deployment");
-  return openChain(readingWallet(ZeroAddress, deployment.chainId), ZeroAddress, deployment);
+  return openPortalChain(undefined, ZeroAddress, await ask("/v1/deployment"));
 }

@@ -1,0 +1,24 @@
+import { openOwnBlock, type OwnBlockReader } from "../../server/chain/ownBlock.ts";
+import type { Eip1193Provider } from "./eip1193.ts";
+import { READS } from "./timedWallet.ts";
+import { nodeErrorIn } from "./walletFault.ts";
+
+/** A wallet that reads nothing from before the visitor's last transaction, although some of its nodes may be late. */
+export function ownBlockWallet(wallet: Eip1193Provider): Eip1193Provider & Pick<OwnBlockReader, "keepTo"> {
+  const reader = openOwnBlock((method, params) =>
+    wallet.request({ method, params }).catch((cause: unknown) => {
+      // The reader expects the node's answer where ethers puts it.
+      throw Object.assign(new Error(method, { cause }), { error: nodeErrorIn(cause), payload: { method } });
+    }),
+  );
+  return {
+    keepTo: (block) => reader.keepTo(block),
+    request(call) {
+      const { method, params = [] } = call;
+      if (!READS.test(method) || !Array.isArray(params)) return wallet.request(call);
+      return reader.send(method, params).catch(({ cause }: Error) => {
+        throw cause;
+      });
+    },
+  };
+}
