@@ -11,11 +11,14 @@ import { startCopy, type OwnSite, type Site } from "./chain.ts";
 
 const GENESIS_AT = Date.UTC(2026, 0, 1) / 1000;
 
-/** Starts a copy of the world. Its folder has the file deployment.json. */
-export async function startDeployed(): Promise<OwnSite & { readonly deployment: Deployment; readonly cast: Cast }> {
+/** Starts a copy of the world. Its folder has the file deployment.json. With a `chainId`, it stands for a public chain. */
+export async function startDeployed(
+  chainId?: number,
+): Promise<OwnSite & { readonly deployment: Deployment; readonly cast: Cast }> {
   const cast = castOf("deployed", 1);
   const { facts: deployment, ...site } = await startCopy({
-    name: "deployed",
+    name: `deployed${chainId ?? ""}`,
+    ...(chainId !== undefined && { chainId }),
     genesisAt: GENESIS_AT,
     async build(empty) {
       const made = await deployOn(empty, cast, GENESIS_AT);

@@ -1,0 +1,216 @@
+import { expect } from "chai";
+import { id, SigningKey, toQuantity, ZeroAddress } from "ethers";
+
+import { openClosing } from "../../../server/base/closing.ts";
+import { messageOf } from "../../../server/base/failure.ts";
+import { isOutage } from "../../../server/base/outage.ts";
+import { suggestedFees } from "../../../server/chain/fees.ts";
+import { OWN_BLOCK_MS } from "../../../server/chain/ownBlock.ts";
+import { connectChain } from "../../../server/chain/provider.ts";
+import type { SwitchingProvider } from "../../../server/chain/rpc.ts";
+import { BEHIND_MS, isRecent, type LastSent } from "../../../server/cli/lastSent.ts";
+import { ReplacingSigner } from "../../../server/cli/replacingSigner.ts";
+import { startSender, type SendingRules } from "../../../server/cli/sender.ts";
+import { GasSigner } from "../../../server/keys/gasSigner.ts";
+import { memorySigner } from "../../../server/keys/signer.ts";
+import { startService, type RpcService } from "../rpcService.ts";
+import { simulatedChain, type SimulatedChain } from "../simulatedChain.ts";
+
+const CALL = { to: ZeroAddress, data: "0x" };
+const FEE_RULES = { bumpAfterMs: 60_000, maxFeePerGasWei: 10n ** 12n };
+const saying = (message: string, code = -32_000) => ({ error: { code, message } });
+
+describe("a sender behind an address with a late node", () => {
+  const closing = openClosing();
+  const key = memorySigner(new SigningKey(id("sender")));
+  let chain: SimulatedChain;
+  let node: RpcService;
+  let provider: SwitchingProvider;
+  let signed: readonly string[];
+
+  const start = async (chainId = 4_711) => {
+    chain = simulatedChain({ chainId });
+    chain.mineEmpty(20);
+    const service = (node = await startService(chain));
+    node.rules.reply = () =>
+      void (chain.pool.length > 0 && chain.mine([{ ...CALL, address: ZeroAddress, topics: [] }]));
+    const connected = (provider = await connectChain(node.url, chainId, { outageMs: 0 }));
+    signed = [];
+    closing.add(() => service.close());
+    closing.add(() => connected.destroy());
+  };
+  beforeEach(() => start());
+  afterEach(() => closing.close());
+
+  const senderWith = (more: Partial<SendingRules> = {}) =>
+    startSender(
+      {
+        provider,
+        signer: new GasSigner(key),
+        chainId: chain.chainId,
+        confirmationCount: 1,
+        pollMs: 5,
+        ...FEE_RULES,
+        ...more,
+      },
+      { signed: () => signed, keep: (all) => void (signed = all), settle: () => void (signed = []) },
+    );
+  /** The next requests reach a node without the newest block. */
+  const beLate = (count: number) => (node.rules.lateCount = () => (count-- > 0 ? 1 : 0));
+  const lastParams = () => node.calls.at(-1)!.params;
+  const sentNonces = () => chain.blocks.flatMap(({ transactions }) => transactions.map(({ nonce }) => nonce));
+
+  describe("reads", () => {
+    it("state at its own block, and asks again while a node lacks that", async () => {
+      await senderWith().send(CALL);
+      const reads: [string, unknown[], unknown[]][] = [
+        ["eth_estimateGas", [CALL], [CALL, "0x15"]],
+        ["eth_call", [CALL, "latest", {}], [CALL, "0x15", {}]],
+        ["eth_getBalance", [ZeroAddress, "latest"], [ZeroAddress, "0x15"]],
+        ["eth_getCode", [ZeroAddress, "latest"], [ZeroAddress, "0x15"]],
+        ["eth_getCode", [ZeroAddress, "0x14"], [ZeroAddress, "0x14"]],
+        ["eth_getStorageAt", [ZeroAddress, "0x0", "latest"], [ZeroAddress, "0x0", "0x15"]],
+        ["eth_getTransactionCount", [ZeroAddress, "pending"], [ZeroAddress, "pending"]],
+      ];
+      for (const [method, given, sent] of reads) {
+        let count = 0;
+        node.rules.answer = () => (count++ === 0 ? saying("header not found") : { result: "0x01" });
+        expect([await provider.send(method, given), lastParams()], method).to.deep.equal(["0x01", sent]);
+      }
+    });
+
+    it("no head, header, search or transaction from before its own block", async () => {
+      const receipt = await senderWith().send(CALL);
+      const reads = [
+        () => provider.getBlockNumber(),
+        async () => (await provider.getBlock("latest"))?.number,
+        async () => (await provider.getBlock(21))?.number,
+        async () => (await provider.getLogs({ fromBlock: 19 }))[0]?.blockNumber,
+        async () => (await provider.getTransactionReceipt(receipt.hash))?.blockNumber,
+      ];
+      for (const read of reads) {
+        beLate(2);
+        expect(await read(), String(read)).to.equal(21);
+      }
+    });
+
+    it("in batches, and without asking for the head", async () => {
+      await senderWith().send(CALL);
+      node.forget();
+      let requestCount = 0;
+      node.rules.reply = () => void requestCount++;
+      node.rules.answer = () => ({ result: "0x01" });
+      await Promise.all(Array.from({ length: 100 }, () => provider.call(CALL)));
+      expect([node.calls.length, requestCount]).to.deep.equal([100, 10]);
+    });
+
+    it("at `latest` if the node takes no block or has dropped its state, but not after a revert", async () => {
+      await senderWith().send(CALL);
+      const estimate = (refusal: object) => {
+        node.rules.answer = ({ params }) => (params.length > 1 ? refusal : undefined);
+        return provider.estimateGas(CALL).catch(() => "refused");
+      };
+      expect(await estimate(saying("too many arguments, want at most 1", -32_602))).to.equal(21_000n);
+      expect(await estimate(saying("missing trie node"))).to.equal(21_000n);
+      expect(await estimate(saying("execution reverted"))).to.equal("refused");
+      expect(await estimate(saying("gas required exceeds allowance (50000000)"))).to.equal("refused");
+    });
+
+    it("at a newer block once a node has named it", async () => {
+      await senderWith().send(CALL);
+      chain.mineEmpty(3);
+      await provider.getBlockNumber();
+      await provider.getCode(ZeroAddress);
+      expect(lastParams()[1]).to.equal("0x18");
+    });
+
+    it("today's state after it has settled an old transaction", async () => {
+      await senderWith({ confirmationCount: 2, patienceMs: 1 }).send(CALL).catch(messageOf);
+      chain.mineEmpty(50);
+      await senderWith().resume();
+      await provider.getCode(ZeroAddress);
+      expect(lastParams()[1]).to.equal(toQuantity(71));
+    });
+
+    it("at `latest` again when the time is over, also if the block never comes", async () => {
+      provider.keepTo({ number: 99, atMs: Date.now() - OWN_BLOCK_MS + 200 });
+      node.rules.answer = ({ params }) => (params[1] === "0x63" ? saying("header not found") : undefined);
+      expect(await Promise.all([provider.getCode(ZeroAddress), provider.getBlockNumber()])).to.deep.equal(["0x", 20]);
+    });
+
+    it("at `latest` on a local chain, and after somebody else's receipt", async () => {
+      const { hash } = await new GasSigner(key, provider).sendTransaction(CALL);
+      await provider.getTransactionReceipt(hash);
+      await provider.getCode(ZeroAddress);
+      expect(lastParams()[1]).to.equal("latest");
+      await start(31_337);
+      await senderWith().send(CALL);
+      await provider.getCode(ZeroAddress);
+      expect(lastParams()[1]).to.equal("latest");
+    });
+  });
+
+  describe("signs", () => {
+    const recordOf = (sent: LastSent) => ({ read: () => (isRecent(sent) ? sent : undefined), keep: () => undefined });
+    const countLate = (count: number) => {
+      node.rules.answer = ({ method }) =>
+        method === "eth_getTransactionCount" && count-- > 0 ? { result: "0x0" } : undefined;
+    };
+
+    it("no nonce that the command before has used", async () => {
+      await new GasSigner(key, provider).sendTransaction(CALL);
+      countLate(5);
+      await senderWith({ lastSent: recordOf({ nonce: 0, atMs: Date.now() }) }).send(CALL);
+      expect(sentNonces()).to.deep.equal([0, 1]);
+    });
+
+    it("no nonce above the node's count if that transaction was dropped", async () => {
+      const dropped = () => recordOf({ nonce: 7, atMs: Date.now() - BEHIND_MS + 100 });
+      await senderWith({ lastSent: dropped() }).send(CALL);
+      await new ReplacingSigner(key, provider, FEE_RULES, dropped()).sendTransaction(CALL);
+      chain.mine();
+      expect(sentNonces()).to.deep.equal([0, 1]);
+    });
+
+    it("no nonce twice as a keeper", async () => {
+      const keeper = new ReplacingSigner(key, provider, FEE_RULES);
+      await keeper.sendTransaction(CALL);
+      countLate(3);
+      expect((await keeper.sendTransaction({ ...CALL, data: "0x01" })).nonce).to.equal(1);
+    });
+
+    it("an attestation, and then reads at its block and leaves its nonce", async () => {
+      const kept: LastSent[] = [];
+      const auditor = new ReplacingSigner(key, provider, FEE_RULES, {
+        read: () => undefined,
+        keep: (one) => kept.push(one),
+      });
+      const { hash } = await auditor.sendTransaction(CALL);
+      auditor.noteMined((await provider.getTransactionReceipt(hash))!);
+      await provider.getCode(ZeroAddress);
+      expect([lastParams()[1], kept[0]?.nonce, kept[0]?.blockNumber]).to.deep.equal(["0x15", 0, 21]);
+    });
+  });
+
+  describe("offers as its tip", () => {
+    const REFUSED = saying("the method is not allowed", -32_601);
+    const tipWith = async (tip: object, price: object) => {
+      node.rules.answer = ({ method }) => ({ eth_maxPriorityFeePerGas: tip, eth_gasPrice: price })[method];
+      return (await suggestedFees(provider)).fees.priorityFeePerGasWei;
+    };
+    const priceOf = (wei: number) => ({ result: toQuantity(wei) });
+
+    it("what the node names, or else its price less the base fee", async () => {
+      expect(await tipWith(priceOf(5), REFUSED)).to.equal(5n);
+      for (const tip of [REFUSED, saying("internal error", -32_603), { result: null }])
+        expect(await tipWith(tip, priceOf(10 ** 9 + 7))).to.equal(7n);
+      expect(await tipWith(REFUSED, priceOf(10 ** 9 - 1))).to.equal(0n);
+    });
+
+    it("nothing if the node names neither, which is an outage", async () => {
+      const error = await tipWith(REFUSED, REFUSED).catch((thrown: unknown) => thrown);
+      expect(isOutage(error)).to.equal(true);
+      expect(messageOf(error)).to.match(/neither a tip nor a price .*not allowed.*use another node/);
+    });
+  });
+});
