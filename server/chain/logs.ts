@@ -131,7 +131,6 @@ const OLD = { sec: 3_600, count: 10_000 };
 const DOUBTED_COUNT = 100n;
 /** The follower reads younger blocks a second time anyway. */
 const DOUBTED_SEC = 600;
-const FAILED = ["Chain_Unreachable", "Url_TooLong", "Audit_BadRpc"];
 
 export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }: LogOptions): LogReader {
   const size = openRangeSize();
@@ -237,7 +236,7 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
       const end = most < to ? most : to;
       const found = await rangeOf(filter, next, end, witness).catch(async (error: unknown) => {
         // A service may break off an answer that takes too long.
-        const isBroken = error instanceof Failure && FAILED.includes(error.code);
+        const isBroken = error instanceof Failure && error.code === "Chain_Unreachable";
         if (!isBroken || end === next) throw error;
         // If one block fails too, the service is away, and this throws.
         if (++brokenCount > BROKEN_COUNT) await rangeOf(filter, next, next, witness);

@@ -35,7 +35,7 @@ interface Flags {
   readonly json?: boolean;
 }
 
-/** `rackbond archive check`. It needs neither a key of the chain nor a database, and writes nothing. */
+/** `rackbond archive check`. It needs neither a key of the chain nor a database, and leaves the archive as it is. */
 export function archiveCommand(): Command {
   const command = new Command("archive").description(DESCRIPTIONS.archive);
   const needed = (flags: string, text: string, env: string) => new Option(flags, text).env(env).makeOptionMandatory();

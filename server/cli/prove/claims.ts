@@ -51,8 +51,10 @@ interface KnownLot extends RootedLot, NamedLot {
 export async function claimedBoards(search: Search, { lots: counting }: RootedLots): Promise<BoardClaims> {
   const { registry } = contractsAt(search.deployment.addresses, search.provider);
   const lots: KnownLot[] = [];
-  for (const lot of counting.filter(({ listing }) => isHolding(listing))) {
-    const { operator } = await registry.lot(lot.lotId);
+  const holding = counting.filter(({ listing }) => isHolding(listing));
+  const registered = await Promise.all(holding.map(({ lotId }) => registry.lot(lotId)));
+  for (const [place, lot] of holding.entries()) {
+    const { operator } = registered[place]!;
     const { boards, signer } = (await namesOfLot(search, lot, operator)) ?? {};
     lots.push({ ...lot, operator, boards, isSigned: signer !== undefined });
   }

@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 
 import { Command, Option } from "commander";
+import type { JsonRpcProvider } from "ethers";
 
 import type { CallStep } from "../../actions/action.ts";
 import { readAtMost } from "../../base/boundedFile.ts";
@@ -18,8 +19,9 @@ import { unreached } from "../../audit/missingEvent.ts";
 import { registryClock } from "../../audit/registryHistory.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { typedAddress } from "../../wording/typedAddress.ts";
+import { accountIndex, catchUp } from "../accountIndex.ts";
 import { moneyTextOf } from "../auditor/money.ts";
-import { deploymentIn, epochIn, warnIfUnreached } from "../audit/command.ts";
+import { deploymentIn, epochIn, progress, warnIfUnreached } from "../audit/command.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { filesFolderIn, withFolder } from "../folderOption.ts";
 import { feeRules, openGasKey } from "../gasKey.ts";
@@ -45,6 +47,9 @@ export interface ProveRequest {
   readonly inputs: readonly string[];
   /** Sends the proofs. Without it, the chain is only asked whether it would accept them. */
   readonly sender?: Sender;
+  /** The sender's provider, which stays open. On it, each trial sees the proofs that were sent before. */
+  readonly provider?: JsonRpcProvider;
+  readonly onProgress?: (text: string) => void;
   /** Gets the bounties; by default the treasury. */
   readonly bountyTo?: string;
   /** Called before each proof is sent, with what it shows and whom it punishes. */
@@ -82,9 +87,13 @@ const BEFORE = new Set(["Faults_AlreadyProven", "Registry_Frozen"]);
 /** Searches for faults and tries each proof on the chain. If there is a sender, it sends the proofs. */
 export async function prove(request: ProveRequest): Promise<ProveResult> {
   const { deployment, rpcUrl } = request;
-  const events = await chainReader({ rpcUrl, deployment }).completeEvents(() => undefined);
+  const chain = chainReader({ rpcUrl, deployment });
+  const events = await chain.completeEvents((block, head) =>
+    request.onProgress?.(`reading events: block ${block} of ${head}`),
+  );
+  const keptInputs = await chain.keptInputs();
   const files = await fileSources(request);
-  const provider = await connectFirst(rpcUrl, deployment);
+  const provider = request.provider ?? (await connectFirst(rpcUrl, deployment));
   const late = unreached(events, request.fromEpoch);
   const unseen = late === undefined ? [] : [late.message];
   warnIfUnreached(events, request.toEpoch);
@@ -101,6 +110,7 @@ export async function prove(request: ProveRequest): Promise<ProveResult> {
       events,
       files,
       provider,
+      keptInputs,
       registry,
       unseen,
       bountyTo: request.bountyTo ?? treasury,
@@ -117,7 +127,8 @@ export async function prove(request: ProveRequest): Promise<ProveResult> {
     claimed = await claimedBoards(search, lots);
     ({ uncomparedCount } = lots);
   } finally {
-    provider.destroy();
+    if (provider !== request.provider) provider.destroy();
+    await keptInputs.save();
   }
   const reportCount = events.filter(({ name }) => name === "Submitted").length;
   return { faults, unseen, reportCount, ...claimed, ...(uncomparedCount > 0 && { uncomparedCount }) };
@@ -205,6 +216,7 @@ async function run(given: Given, command: Command): Promise<void> {
     ...(given.to === undefined ? {} : { toEpoch: epochIn(given.to) }),
     ...(given.bountyTo === undefined ? {} : { bountyTo: addressIn(given.bountyTo) }),
     inputs: (given.inputs ?? []).map(inputIn),
+    onProgress: progress("prove"),
     ...(given.json === true ? {} : { onSending: (line: string) => process.stderr.write(`${line}\n`) }),
   };
   const closing = openClosing();
@@ -220,18 +232,21 @@ async function run(given: Given, command: Command): Promise<void> {
       const { chainId } = deployment;
       const provider = await connectFirst(given.rpc, deployment);
       closing.add(() => provider.destroy());
+      await catchUp(provider, chainId);
+      const { lastSent } = await accountIndex(provider, chainId, key.address);
       const stateFile = resolve(given.state);
       const sender = openSender({
         provider,
         signer: new GasSigner(key),
         chainId,
         stateFile,
+        lastSent,
         confirmationCount: 1,
         ...feeRules(),
       });
       closing.add(() => sender.close());
       await sender.resume();
-      result = await prove({ ...request, sender });
+      result = await prove({ ...request, sender, provider });
     }
     if (given.as !== undefined && open[0] !== undefined && given.dryRun !== true) {
       // One proof can make another void, so a batch has only one.

@@ -107,15 +107,20 @@ describe("a provider's key in the address of a node", function () {
   });
 
   describe("of an audit", () => {
-    const SIX = JSON.stringify({ id: 1, result: toBeHex(6, 32) });
+    const sixFor = (id: unknown) => JSON.stringify({ id, result: toBeHex(6, 32) });
 
     it("may be a password, as for the services", async () => {
-      answer = ({ headers }, response) => void response.end(headers.authorization === `Basic ${LOGIN}` ? SIX : "no");
+      answer = ({ headers }, response, id) =>
+        void response.end(headers.authorization === `Basic ${LOGIN}` ? sixFor(id) : "no");
       expect(await decimalsAt(rpcUrl)).to.equal(6);
     });
 
     it("may be missing, with plain http to another host", async () => {
-      ownNodes.set("http://geth:8545", () => Promise.resolve(Buffer.from(SIX)));
+      ownNodes.set("http://geth:8545", (body) => {
+        const { id, method } = JSON.parse(body) as { id: unknown; method: string };
+        const answered = method === "eth_chainId" ? JSON.stringify({ id, result: toBeHex(CHAIN_ID) }) : sixFor(id);
+        return Promise.resolve(Buffer.from(answered));
+      });
       expect(await decimalsAt("http://geth:8545").finally(() => ownNodes.delete("http://geth:8545"))).to.equal(6);
     });
 

@@ -187,8 +187,8 @@ describe("finding: a node's passing error ended a command or a service", () => {
 
     it("serves an audit", async () => {
       node.rules.answer = () => INTERNAL;
-      fallback.rules.answer = () => ({ result: "0x6" });
-      const deployment = { chainId: chain.chainId, addresses: {} } as Deployment;
+      fallback.rules.answer = ({ method }) => (method === "eth_call" ? { result: "0x6" } : undefined);
+      const deployment = { chainId: chain.chainId, addresses: { registry: ZeroAddress } } as Deployment;
       const reader = chainReader({ rpcUrl: `${node.url},${fallback.url}`, deployment, contracts: [] });
       expect(await reader.decimalCountOf(ZeroAddress)).to.equal(6);
     });
@@ -232,7 +232,7 @@ describe("finding: a node's passing error ended a command or a service", () => {
 
   it("shows no access key in an audit", async () => {
     fail("eth_call", saying(`unsupported for ${KEY}`));
-    const deployment = { chainId: chain.chainId, addresses: {} } as Deployment;
+    const deployment = { chainId: chain.chainId, addresses: { registry: ZeroAddress } } as Deployment;
     const reader = chainReader({ rpcUrl: `${node.url}/${KEY}`, deployment, contracts: [] });
     expect(await reader.decimalCountOf(ZeroAddress).catch(messageOf)).to.contain("unsupported for …");
   });
