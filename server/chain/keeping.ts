@@ -19,14 +19,16 @@ export interface Keeping {
   readonly startBlock: number;
   /** Takes the progress of a long search, and what has happened to the files. */
   readonly say: (line: string) => void;
-  /** Whether it also says which blocks came from the files, as an examination must. */
+  /** Whether it says which blocks came from the files, as an examination must. */
   readonly namesSource: boolean;
+  /** A search of this contract says so anyway, because no counter would show that a role or a proposal is missing. */
+  readonly authority: string;
 }
 
 export type KeptDeployment = Pick<Deployment, "chainId" | "startBlock"> & Partial<Pick<Deployment, "addresses">>;
 
-/** Their hourly and daily events are many, and are found by their time. */
-const UNKEPT: readonly SystemContract[] = ["telemetry", "valuation"];
+/** The first two have hourly and daily events, which are found by their time. Anyone can emit the others' cheaply. */
+const UNKEPT: readonly SystemContract[] = ["telemetry", "valuation", "profiles", "vault"];
 
 /** Undefined for a local chain, which is short and may start again under the same addresses. */
 export function keepingOf(
@@ -39,7 +41,16 @@ export function keepingOf(
   const list = typeof urls === "string" ? urls.split(",") : urls;
   const hosts = new Set(list.map((url) => URL.parse(url.trim())?.host ?? ""));
   const owner = id(JSON.stringify([[...hosts].sort(), all.registry.toLowerCase(), startBlock]));
-  return { folder: eventsFolder(), name: `${chainId}-${owner.slice(2, 18)}`, addresses, startBlock, say, namesSource };
+  const name = `${chainId}-${owner.slice(2, 18)}`;
+  return {
+    folder: eventsFolder(),
+    name,
+    addresses,
+    startBlock,
+    say,
+    namesSource,
+    authority: all.authority,
+  };
 }
 
 export function sayAsCommand(line: string): void {

@@ -7,6 +7,9 @@ import { codeOf } from "../base/failure.ts";
 // Files that only save requests to a node. Each begins with a checksum of its name and content, so a power cut, an edit or a
 // copy from another deployment shows. Several programs may write one at the same time: the last one wins.
 
+/** These faults of a read say nothing about the file. */
+const PASSING: readonly unknown[] = ["EMFILE", "ENFILE", "ENOMEM"];
+
 /** Whether files can be kept in a folder. It is made if it is missing. */
 export async function canKeepIn(folder: string): Promise<boolean> {
   try {
@@ -26,6 +29,7 @@ export async function readKept<Value extends object>(file: string): Promise<Valu
     const body = text.slice(lineEnd + 1);
     return text.slice(0, lineEnd) === checksumOf(file, body) ? (JSON.parse(body) as Value) : "damaged";
   } catch (error) {
+    if (PASSING.includes(codeOf(error))) throw error;
     return codeOf(error) === "ENOENT" ? undefined : "damaged";
   }
 }

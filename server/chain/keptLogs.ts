@@ -2,7 +2,7 @@ import { join } from "node:path";
 
 import { id, toQuantity } from "ethers";
 
-import { messageOf } from "../base/failure.ts";
+import { Failure, codeOf, messageOf } from "../base/failure.ts";
 import { openQueue, type Queue } from "../base/queue.ts";
 import { MAX_FILTER_COUNT } from "./filterParts.ts";
 import type { Keeping } from "./keeping.ts";
@@ -40,6 +40,10 @@ interface Series {
   readonly queue: Queue;
   /** The blocks after the files, for this program's next search. */
   recent?: Part | undefined;
+  /** Whether a file could not be written. Those that exist are still read. */
+  isStuck: boolean;
+  /** Whether the node refuses this filter, although it may take a narrower one. */
+  isRefused: boolean;
   /** Whether this program has searched from the first block. */
   isOwn: boolean;
   isNamed: boolean;
@@ -66,35 +70,49 @@ export function keptLogs(reader: LogReader, keeping: Keeping): KeptLogs {
     return false;
   };
 
-  const seriesOf = async ({ address = [], topics }: LogFilter): Promise<Series> => {
+  const seriesOf = async (wanted: LogFilter, mayShare = true): Promise<Series> => {
+    const { address = [], topics } = wanted;
     const isKept = await (canKeep ??= mayKeep());
     const addresses = [address].flat().map((one) => one.toLowerCase());
-    const isShared = isKept && addresses.every((one) => keeping.addresses.includes(one));
+    const isShared = isKept && mayShare && addresses.every((one) => keeping.addresses.includes(one));
     const filter = isShared ? { address: keeping.addresses } : { address: addresses.sort(), ...(topics && { topics }) };
     const key = id(JSON.stringify(filter).toLowerCase()).slice(2, 18);
     const stem = isKept ? join(folder!, `${keeping.name}-${key}-`) : undefined;
-    if (!opened.has(key)) opened.set(key, { filter, stem, queue: openQueue(), isOwn: false, isNamed: false });
-    return opened.get(key)!;
+    const queue = openQueue();
+    const series = opened.get(key) ?? {
+      filter,
+      stem,
+      queue,
+      isStuck: false,
+      isRefused: false,
+      isOwn: false,
+      isNamed: false,
+    };
+    opened.set(key, series);
+    return isShared && series.isRefused ? await seriesOf(wanted, false) : series;
   };
 
   const firstPart = () => partAfter({ toBlock: startBlock - 1, hash: null });
-  const isOnChain = async ({ toBlock, hash }: Part) =>
+  const isOnChain = async ({ toBlock, hash }: Pick<Part, "toBlock" | "hash">) =>
     hash === null || (await reader.header(toQuantity(toBlock))).hash === hash;
 
   /** A failure of the disk costs only the next run's time. */
-  const onDisk = async (series: Series, work: (stem: string) => Promise<void>): Promise<void> => {
+  const onDisk = async (series: Series, work: (stem: string) => Promise<void>): Promise<boolean> => {
     try {
       if (series.stem !== undefined) await work(series.stem);
+      series.isStuck = false;
     } catch (error) {
-      say(`the search cannot be kept in ${folder}: ${messageOf(error)}; make room, or remove ${series.stem}*`);
-      series.stem = undefined;
+      if (!series.isStuck)
+        say(`the search cannot be kept in ${folder}: ${messageOf(error)}; make room, or remove ${series.stem}*`);
+      series.isStuck = true;
     }
+    return !series.isStuck;
   };
 
   const remove = async (series: Series, reason: string): Promise<void> => {
     say(`the kept events in ${series.stem}* ${reason}, so all blocks are searched again`);
     series.recent = undefined;
-    await onDisk(series, removeKept);
+    if (!(await onDisk(series, removeKept))) series.stem = undefined;
   };
 
   /** The wanted logs of all files, and the last file. */
@@ -116,10 +134,19 @@ export function keptLogs(reader: LogReader, keeping: Keeping): KeptLogs {
 
   /** Searches up to a block, and saves as it goes. Returns the last part. */
   const extend = async (series: Series, known: Part, toBlock: number, take: (log: RpcLog) => void): Promise<Part> => {
+    if (known.toBlock >= toBlock) return known;
+    // While this block stays, no re-org has mixed two branches' logs.
+    const anchor = { toBlock, hash: (await reader.header(toQuantity(toBlock))).hash };
     let part = known;
     let [savedBlock, savedMs, tellsMs] = [part.toBlock, Date.now(), Date.now() + PROGRESS_MS.first];
     const save = async () => {
-      if (part.toBlock > savedBlock) await onDisk(series, (stem) => writeKept(`${stem}${part.fromBlock}`, part));
+      if (part.toBlock === savedBlock) return;
+      if (!(await isOnChain(anchor)))
+        throw new Failure(
+          "Chain_Replaced",
+          `the chain node has replaced the block ${toBlock} during a search; run the command again, and if this lasts, use another node`,
+        );
+      await onDisk(series, (stem) => writeKept(`${stem}${part.fromBlock}`, part));
       [savedBlock, savedMs] = [part.toBlock, Date.now()];
     };
     try {
@@ -134,14 +161,17 @@ export function keptLogs(reader: LogReader, keeping: Keeping): KeptLogs {
         const sequel = series.stem === undefined ? "" : "; after an interruption it goes on from here";
         say(`searching the chain's events: block ${part.toBlock} of ${toBlock} (${percent} %)${sequel}`);
       }
-    } finally {
-      await save();
+    } catch (error) {
+      await save().catch(() => undefined);
+      throw error;
     }
+    await save();
     return part;
   };
 
-  const nameSource = (series: Series, { toBlock }: Part): void => {
-    if (!keeping.namesSource || series.isNamed || series.isOwn) return;
+  const nameSource = (series: Series, { address }: LogFilter, { toBlock }: Pick<Part, "toBlock">): void => {
+    const isWeighty = keeping.namesSource || String(address).toLowerCase() === keeping.authority.toLowerCase();
+    if (!isWeighty || series.isNamed || series.isOwn) return;
     series.isNamed = true;
     say(
       `the events of blocks ${startBlock} to ${toBlock} come from an earlier search at this node, kept in ${series.stem}*; to search them again, remove those files or set RACKBOND_EVENTS=off`,
@@ -150,11 +180,12 @@ export function keptLogs(reader: LogReader, keeping: Keeping): KeptLogs {
 
   /** The wanted logs of all but the new blocks, and the last block that they cover. */
   const readOld = async (series: Series, request: LogRequest, toBlock: number) => {
-    const head = Number((await reader.header("latest")).number);
+    const head = Math.max(toBlock, Number((await reader.header("latest")).number));
     const isFound = (log: RpcLog) => Number(log.blockNumber) <= toBlock && isWanted(log, request);
     let { found, last } = await load(series, isFound);
     // A node that is so far behind cannot confirm the files, but it does not refute them either.
     if (last.toBlock > head) return { found: [], toBlock: startBlock - 1 };
+    const kept = { toBlock: last.toBlock };
     let { recent } = series;
     const isCurrent = recent?.beforeHash === last.hash && Math.abs(head - recent.toBlock) < YOUNG_COUNT;
     if (recent === undefined || !isCurrent || !(await isOnChain(recent).catch(() => false))) {
@@ -163,13 +194,15 @@ export function keptLogs(reader: LogReader, keeping: Keeping): KeptLogs {
         [found, last] = [[], firstPart()];
       }
       series.isOwn ||= last.hash === null;
-      nameSource(series, last);
       const take = (log: RpcLog) => isFound(log) && found.push(log);
       recent = partAfter(await extend(series, last, Math.min(toBlock, head - YOUNG_COUNT), take));
-      const end = BigInt(Math.min(toBlock, head - MOST_NEW_COUNT));
-      for await (const range of reader.scan(series.filter, BigInt(recent.fromBlock), end)) add(recent, range);
-      series.recent = recent;
+      const end = Math.max(recent.toBlock, Math.min(toBlock, head - MOST_NEW_COUNT));
+      // Its hash is read first, so that the next search notices a re-org that happens meanwhile.
+      const { hash } = await reader.header(toQuantity(end));
+      for await (const range of reader.scan(series.filter, BigInt(recent.fromBlock), BigInt(end))) add(recent, range);
+      series.recent = Object.assign(recent, { hash });
     }
+    nameSource(series, request, kept);
     return { found: found.concat(recent.logs.filter(isFound)), toBlock: recent.toBlock };
   };
 
@@ -187,8 +220,15 @@ export function keptLogs(reader: LogReader, keeping: Keeping): KeptLogs {
     async read(request) {
       const toBlock = await lastBlockOf(request);
       if (toBlock === undefined) return await reader.read(request);
+      const readFrom = (series: Series) => series.queue.run(() => readOld(series, request, toBlock));
       const series = await seriesOf(request);
-      const old = await series.queue.run(() => readOld(series, request, toBlock));
+      const old = await readFrom(series).catch(async (error: unknown) => {
+        // What a node refuses for all contracts together must not stop a search for some events of one.
+        series.isRefused ||= codeOf(error) === "Chain_LogsRefused";
+        const narrower = await seriesOf(request);
+        if (narrower === series) throw error;
+        return await readFrom(narrower);
+      });
       return old.found.concat(await reader.read({ ...request, fromBlock: toQuantity(old.toBlock + 1) }));
     },
     async renew() {

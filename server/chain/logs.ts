@@ -78,16 +78,19 @@ export interface LogOptions {
   readonly isOwn?: boolean;
 }
 
-/** The logs of one range, and the header of its last block. */
+/** The logs of one range, and its last block. */
 export interface LogRange {
   readonly logs: readonly RpcLog[];
-  readonly last: RpcHeader;
+  readonly last: Pick<RpcHeader, "number" | "hash">;
 }
 
 export interface LogReader {
   /** The logs that eth_getLogs should return for these parameters. */
   read(request: LogRequest): Promise<RpcLog[]>;
-  /** The logs of blocks that are not new, range by range. No list of the filter may exceed `MAX_FILTER_COUNT`. */
+  /**
+   * The logs of blocks that are not new, range by range, for a caller that keeps them. So it asks twice about blocks that
+   * seem empty. No list of the filter may exceed `MAX_FILTER_COUNT`.
+   */
   scan(filter: LogFilter, from: bigint, to: bigint): AsyncIterable<LogRange>;
   /**
    * The logs of some old blocks, which are given in ascending order, and of those near them. Undefined if one of the given
@@ -131,6 +134,10 @@ const OLD = { sec: 3_600, count: 10_000 };
 const DOUBTED_COUNT = 100n;
 /** The follower reads younger blocks a second time anyway. */
 const DOUBTED_SEC = 600;
+/** Some services cut an answer off at this many logs without saying so, and others refuse it. */
+const CROWDED_COUNT = 1_000;
+/** A range that takes this long is not doubled, because the next one could reach the time limit. */
+const SLOW_MS = 5_000;
 
 export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }: LogOptions): LogReader {
   const size = openRangeSize();
@@ -227,27 +234,28 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
     return logs;
   };
 
-  async function* eachOf(filter: LogFilter, from: bigint, to: bigint): AsyncGenerator<LogRange> {
+  async function* eachOf(filter: LogFilter, from: bigint, to: bigint, isKept = false): AsyncGenerator<LogRange> {
     let brokenCount = 0;
     const isOld = from <= to && isOlder(from, OLD.sec, OLD.count);
     const witness: Witness = { call: isOld ? await witnessIn(from, to) : undefined, isLacked: false };
     for (let next = from; next <= to;) {
       const most = next + size.count() - 1n;
       const end = most < to ? most : to;
-      const found = await rangeOf(filter, next, end, witness).catch(async (error: unknown) => {
-        // A service may break off an answer that takes too long.
-        const isBroken = error instanceof Failure && error.code === "Chain_Unreachable";
-        if (!isBroken || end === next) throw error;
+      const startedMs = Date.now();
+      let found = await rangeOf(filter, next, end, witness, isKept).catch(async (error: unknown) => {
+        if (!isBroken(error) || end === next) throw error;
         // If one block fails too, the service is away, and this throws.
         if (++brokenCount > BROKEN_COUNT) await rangeOf(filter, next, next, witness);
         return {};
       });
+      if (isKept && end === next && !("logs" in found)) found = (await ofCrowdedBlock(filter, next)) ?? found;
       if ("logs" in found) {
-        size.taken(end - next + 1n);
+        if (Date.now() - startedMs < SLOW_MS) size.taken(end - next + 1n);
         // Nodes prune their oldest blocks, so the first node has the later ones too if it has the witness.
         if (!witness.isLacked) witness.call = undefined;
-        yield found;
-        next = end + 1n;
+        const range = isKept || found.logs.length >= CROWDED_COUNT ? provenPartOf(found, next) : found;
+        yield range;
+        next = BigInt(range.last.number) + 1n;
         continue;
       }
       if (end === next) {
@@ -257,6 +265,13 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
       noteRefusal(found, next, end);
     }
   }
+
+  /** A stranger can fill a block with more logs than a service gives. Undefined if a refusal has another reason. */
+  const ofCrowdedBlock = async (filter: LogFilter, number: bigint): Promise<LogRange | undefined> => {
+    const last = await headerOf(toQuantity(number));
+    const logs = (await fromReceipts(filter, last.hash)) ?? [];
+    return logs.length < CROWDED_COUNT ? undefined : { logs, last };
+  };
 
   const noteRefusal = (error: RpcError, from: bigint, to: bigint) => {
     const proposed = proposedEnd(error, from);
@@ -281,7 +296,13 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
   /** The logs of a range as one node gives them; undefined if the range is too long. */
   const glanceAt = async (filter: LogFilter, from: bigint, to: bigint): Promise<RpcLog[] | undefined> => {
     const params = [{ ...filter, fromBlock: toQuantity(from), toBlock: toQuantity(to) }];
-    const answers = await askTwice([{ method: "eth_getLogs", params }], ([answer]) => !isEmpty(answer));
+    const answers = await askTwice([{ method: "eth_getLogs", params }], ([answer]) => !isEmpty(answer)).catch(
+      async (error: unknown): Promise<readonly RpcAnswer[]> => {
+        if (!isBroken(error) || from === to) throw error;
+        await glanceAt(filter, from, from); // throws if the service is away
+        return [{ error: {} }];
+      },
+    );
     const { result, error } = answers[0]!;
     if (error === undefined) return result as RpcLog[];
     if (isPruned(answers)) throw refusal(error);
@@ -296,6 +317,7 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
     from: bigint,
     to: bigint,
     witness: Witness,
+    isKept = false,
   ): Promise<LogRange | RpcError> => {
     const [fromBlock, toBlock] = [toQuantity(from), toQuantity(to)];
     // If the logs fill the answer to a batch, Geth sends them and refuses the header.
@@ -309,7 +331,8 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
       witness.isLacked ||= isEmpty(answers[2]);
       return hasBlock(answers) && !["failed", "pruned"].includes(kindIn(answers)) && !isEmpty(answers[2]);
     };
-    const isDoubted = filter.topics === undefined && to - from >= DOUBTED_COUNT && isOlder(from, DOUBTED_SEC);
+    const isBroad = isKept || filter.topics === undefined;
+    const isDoubted = isBroad && to - from >= DOUBTED_COUNT && isOlder(from, DOUBTED_SEC);
     return await patiently(toBlock, async () => {
       const calls = [{ method: "eth_getLogs", params: [{ ...filter, fromBlock, toBlock }] }, headerAt(toBlock)];
       const asked = witness.call === undefined ? calls : [...calls, witness.call];
@@ -401,7 +424,7 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
     async *scan(filter, from, to) {
       if (from > to) return;
       await newCountNow(await newestHeader(false)); // measures the interval, which tells how old a block is
-      yield* eachOf(filter, from, to);
+      yield* eachOf(filter, from, to, true);
     },
     async headerAgain(number) {
       if (newest === undefined || BigInt(number) > BigInt(newest.header.number)) return null;
@@ -414,7 +437,7 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
     },
     async read({ fromBlock = "latest", toBlock = "latest", blockHash, ...filter }) {
       if (blockHash !== undefined) return await readInParts(filter, (part) => ofBlock(part, blockHash));
-      const last = await newestHeader(fromBlock === "latest" || toBlock === "latest");
+      let last = await newestHeader(fromBlock === "latest" || toBlock === "latest");
       const numberOf = async (tag: string) => {
         if (tag.startsWith("0x")) return BigInt(tag);
         if (tag === "earliest") return 0n;
@@ -424,6 +447,8 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
       const from = given < BigInt(startBlock) ? BigInt(startBlock) : given;
       if (from > to) return [];
       if (isOwn) return await readInParts(filter, (part) => inRanges(part, from, to));
+      // A late node has named the newest block. All blocks since would count as new.
+      if (to > BigInt(last.number) + BigInt(MOST_NEW_COUNT)) see((last = await headerOf(toQuantity(to))));
       const newFrom = BigInt(last.number) - BigInt(await newCountNow(last)) + 1n;
       const old = await readInParts(filter, (part) => inRanges(part, from, to < newFrom ? to : newFrom - 1n));
       return to < newFrom ? old : [...old, ...(await oneByOne(filter, from < newFrom ? newFrom : from, to))];
@@ -454,6 +479,27 @@ export function mayHaveLogs({ logsBloom, transactions }: RpcHeader, filter: LogF
  */
 export function bloomShowsLogs({ logsBloom }: RpcHeader): boolean {
   return logsBloom !== undefined && isInformative(logsBloom as Hex);
+}
+
+/**
+ * The first blocks of a range that its logs prove to be complete. A node that lacks later blocks, or that cuts a long answer
+ * off, leaves out the end without an error. So the block of the last log is asked for again, unless it is the only one.
+ */
+function provenPartOf(range: LogRange, from: bigint): LogRange {
+  const lastOf = (logs: readonly RpcLog[]) => logs.reduce((most, log) => Math.max(most, Number(log.blockNumber)), -1);
+  const lastBlock = lastOf(range.logs);
+  const earlier = range.logs.filter(({ blockNumber }) => Number(blockNumber) < lastBlock);
+  const logs = earlier.length > 0 ? earlier : range.logs;
+  const edgeBlock = lastOf(logs);
+  // Without a log, or with one of another range, the answer says nothing about where it ends.
+  if (!(edgeBlock >= from && lastBlock <= Number(range.last.number))) return range;
+  const { blockNumber, blockHash } = logs.find((log) => Number(log.blockNumber) === edgeBlock)!;
+  return { logs, last: { number: blockNumber, hash: blockHash } };
+}
+
+/** A service may break off an answer that takes too long. */
+function isBroken(error: unknown): boolean {
+  return error instanceof Failure && error.code === "Chain_Unreachable";
 }
 
 /** Ascending blocks in groups that each fit into a range. */

@@ -16,6 +16,8 @@ export type AskPortal = (search: EventFilter & { fromBlock: string; toBlock: str
 
 /** A false portal could give its answer in many slow parts. */
 const MOST_MS = 120_000;
+/** More blocks would cost as much as a search of all. */
+const MOST_BLOCK_COUNT = 200_000;
 
 /** The blocks that a portal names for a filter, ascending and each once. Throws if it gives no such list. */
 export async function hintedBlocks(
@@ -33,7 +35,7 @@ export async function hintedBlocks(
       const block = Number((log as { blockNumber: string }).blockNumber);
       const isInPart = block >= Number(part.fromBlock) && block <= Number(part.toBlock);
       if (!Number.isInteger(block) || !isInPart) throw new Error("it names other blocks");
-      blocks.add(block);
+      if (blocks.add(block).size > MOST_BLOCK_COUNT) throw new Error("it names too many blocks");
     }
   return [...blocks].sort((a, b) => a - b);
 }

@@ -93,10 +93,10 @@ export async function searchedLogs(chain: SearchedChain, filter: OwnFilter, isAl
   const search = () => logsSince(provider, filter, deployment.startBlock, chain.leastBlock);
   const first = await search();
   if (isAll === undefined || discardKept === undefined) return first.logs;
-  if (await holds(isAll, first.logs, first.toBlock)) return first.logs;
+  if (await holds(isAll, first.logs, first.toBlock, true)) return first.logs;
   // A re-org of the newest blocks makes a difference too, and must not cost hours of searching.
   const second = await search();
-  const stands = (await holds(isAll, second.logs, second.toBlock)) || !(await discardKept(filter));
+  const stands = (await holds(isAll, second.logs, second.toBlock, true)) || !(await discardKept(filter));
   return stands ? second.logs : (await search()).logs;
 }
 
@@ -141,19 +141,28 @@ async function logsSince(provider: Provider, { address, topics }: OwnFilter, fro
     const [startedMs, head] = [Date.now(), Math.max(await provider.getBlockNumber(), leastBlock)];
     if (head <= toBlock) break;
     const range = { fromBlock: toBlock + 1, toBlock: head };
-    logs = logs.concat(await provider.getLogs({ address, topics: topics as string[], ...range }));
+    logs = logs.concat(await provider.getLogs({ address, topics: topics as string[], ...range }).catch(throwPlainly));
     [toBlock, tookMs] = [head, Date.now() - startedMs];
   }
   return { logs, toBlock };
 }
 
-/** A history with gaps can make a comparison fail in any way. Only a failure of the node says nothing about the history. */
-async function holds(isAll: IsAll, logs: readonly Log[], blockTag: number): Promise<boolean> {
+/**
+ * A comparison can break on a history with gaps, or on an older contract. That is enough to drop hints, but not to discard
+ * a search of hours, so the caller says what it counts as. A failure of the node is thrown.
+ */
+async function holds(isAll: IsAll, logs: readonly Log[], blockTag: number, ifBroken = false): Promise<boolean> {
   try {
     return await isAll(logs, { blockTag });
   } catch (error) {
     const isOfNode = nodeErrorOf(error) !== undefined || /^Chain_/.test(String((error as { code?: unknown }).code));
     if (isOfNode && !isContractFailure(error)) throw error;
-    return false;
+    return ifBroken;
   }
+}
+
+/** ethers wraps the refusal of an API that reads for the portal, whose own words say how long to wait. */
+function throwPlainly(error: unknown): never {
+  const refusal = (error as { error?: { code?: unknown; message?: string } }).error;
+  throw refusal?.code === "Chain_BudgetSpent" ? new Error(refusal.message, { cause: error }) : error;
 }

@@ -63,6 +63,17 @@ describe("a portal's hints", () => {
     expect(chain.calls.length).to.be.below(20);
   });
 
+  it("serve at a node that breaks off its answer to a long range", async () => {
+    chain.fault = ({ method, params: [search] }) =>
+      method === "eth_getLogs" &&
+      Number((search as LogRequest).toBlock) - Number((search as LogRequest).fromBlock) > 2_000 && {
+        error: { code: -32_603, message: "internal error" },
+      };
+    await takeHints(honest);
+    expect(await found(hasAll)).to.deep.equal(BLOCKS);
+    expect(reasons).to.deep.equal([]);
+  });
+
   it("get the newest blocks from the node, if the contracts ask for them or nothing is compared", async () => {
     chain.rangeLimit = 200;
     const newest = [chain.head - 300, chain.head - 299, chain.head];

@@ -1,9 +1,11 @@
-import { copyFileSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, promises, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import type { Server } from "node:http";
+import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { expect } from "chai";
+import { toQuantity } from "ethers";
 
 import { codeOf } from "../../../server/base/failure.ts";
 import { keepingOf, type Keeping } from "../../../server/chain/keeping.ts";
@@ -135,6 +137,65 @@ describe("the searches that are kept on the disk", () => {
     }
   });
 
+  it("keep nothing of a search during which a re-org replaced old blocks", async () => {
+    chain.fault = ({ method, params }) => {
+      if (method === "eth_getLogs" && Number((params[0] as LogRequest).fromBlock) > 400 * DAY) chain.forkBlock = DAY;
+      return false;
+    };
+    expect(await run().catch(codeOf)).to.equal("Chain_Replaced");
+    expect(files()).to.deep.equal([]);
+  });
+
+  it("lose nothing at a node that cuts its answers off, or once answers only up to its own head", async () => {
+    for (let place = 0; place < 300; place++) chain.add(500 * DAY + Math.floor(place / 7), REGISTRY, ROLE);
+    chain.add(500 * DAY + 20, AUTHORITY, ROLE);
+    chain.add(501 * DAY, AUTHORITY, ROLE);
+    chain.add(2_500, AUTHORITY, ROLE);
+    chain.resultLimit = { count: 100, isSilent: true };
+    let isLate = true;
+    chain.fault = ({ method, params: [request] }) =>
+      method === "eth_getLogs" &&
+      isLate &&
+      ((isLate = false), { result: chain.logs({ ...(request as LogRequest), toBlock: "0x800" }) });
+    const search = await start();
+    expect(await search(ROLES)).to.deep.equal([2_000, 2_500, 500 * DAY + 20, 501 * DAY]);
+    expect(await search({ address: REGISTRY, topics: [ROLE] })).to.have.length(300);
+  });
+
+  for (const hasReceipts of [true, false])
+    it(`pass a block that a stranger has crowded, ${hasReceipts ? "by its receipts" : "by a narrower filter"}`, async () => {
+      chain.events.splice(2, 0, ...Array.from({ length: 1_001 }, () => ({ ...chain.events[0]!, block: 3_000 })));
+      Object.assign(chain, { hasReceipts, resultLimit: { count: 1_000, isSilent: false } });
+      for (let turn = 0; turn < 2; turn++) expect(await run(ROLES)).to.deep.equal([2_000]);
+      expect(chain.calls.length).to.be.below(250);
+      expect(files()).to.have.length(hasReceipts ? 1 : 2);
+    });
+
+  it("are still read when the disk is full", async () => {
+    await run();
+    chain.head += DAY;
+    const search = await start();
+    const { writeFile } = promises;
+    promises.writeFile = () => Promise.reject(new Error("no space left on device"));
+    syncBuiltinESMExports();
+    try {
+      for (let turn = 0; turn < 2; turn++) expect(await search()).to.deep.equal(OLD_BLOCKS);
+    } finally {
+      promises.writeFile = writeFile;
+      syncBuiltinESMExports();
+    }
+    expect(firstSearched()).to.be.above(1_825 * DAY);
+    expect(said).to.have.length(1);
+  });
+
+  it("are used although a late node names an old block as the newest", async () => {
+    await run();
+    const late = { number: toQuantity(chain.head - 12_000), hash: chain.hashOf(chain.head - 12_000), timestamp: "0x1" };
+    chain.fault = ({ params }) => params[0] === "latest" && { result: late };
+    expect(await run()).to.deep.equal(OLD_BLOCKS);
+    expect([firstSearched() > 1_825 * DAY, chain.calls.length < 200]).to.deep.equal([true, true]);
+  });
+
   it("are discarded if they are damaged in any way", async () => {
     const damages = [
       () => "",
@@ -175,10 +236,13 @@ describe("the searches that are kept on the disk", () => {
     expect(said).to.have.length(1);
   });
 
-  it("outlast a difference that a second look does not confirm, and a node that is far behind", async () => {
+  it("outlast a comparison that breaks, a difference that a second look does not confirm, and a node that is far behind", async () => {
     await run();
+    await run(LOTS, () => Promise.reject(new Error("an older contract lacks the counter")));
+    expect(said).to.deep.equal([]);
     let count = 0;
     await run(LOTS, () => Promise.resolve(++count > 1));
+    expect(said).to.deep.equal([]);
     chain.head = 1_000 * DAY;
     expect(await run()).to.deep.equal([1_000, 400 * DAY]);
     chain.head = 1_826 * DAY;
@@ -203,11 +267,11 @@ describe("the searches that are kept on the disk", () => {
     const [first, second] = files().sort((a, b) => a.length - b.length);
     const replaced = readFileSync(first!);
     chain.forkBlock = 4_000;
-    chain.events = chain.events.map((event) => (event.block === 5_000 ? { ...event, block: 5_001 } : event));
+    chain.events = chain.events.map((event) => (event.block === 5_000 ? { ...event, topic: ROLE } : event));
     await run();
     writeFileSync(first!, replaced);
     expect(files()).to.include(second);
-    expect(await run()).to.deep.equal([1_000, 5_001, 400 * DAY, 1_500 * DAY]);
+    expect(await run()).to.deep.equal(OLD_BLOCKS);
   });
 
   it("are not needed: without a folder that can be written, all blocks are searched", async () => {
@@ -227,6 +291,11 @@ describe("the searches that are kept on the disk", () => {
       await start({ namesSource: true })
     )();
     expect(said.join()).to.include("blocks 1000 to 788822000").and.include(folder).and.include("RACKBOND_EVENTS=off");
+    const search = await start();
+    await search();
+    expect(said).to.deep.equal([]);
+    await search(ROLES);
+    expect(said.join()).to.include("come from an earlier search");
   });
 
   it("are not made for a search that begins later, or for a local chain", async () => {

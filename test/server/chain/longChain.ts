@@ -38,6 +38,9 @@ export async function serveJson(answer: (body: never) => [number, unknown]): Pro
 export class LongChain {
   head = 1_826 * DAY;
   rangeLimit = Infinity;
+  /** The most logs in an answer, and whether the node cuts a longer one off instead of refusing it. */
+  resultLimit = { count: Infinity, isSilent: false };
+  hasReceipts = false;
   /** Blocks from this one on have been replaced by a re-org. */
   forkBlock = Infinity;
   events: { block: number; address: string; topic: string; data: string }[] = [];
@@ -88,11 +91,15 @@ export class LongChain {
     if (method === "eth_blockNumber") return { result: toQuantity(this.head) };
     if (method === "eth_getBlockByNumber")
       return { result: this.#header(params[0] === "latest" ? this.head : Number(params[0])) };
+    if (method === "eth_getBlockReceipts" && this.hasReceipts)
+      return { result: [{ logs: this.logs({ blockHash: params[0] as string }) }] };
     if (method !== "eth_getLogs") return { error: { code: -32_601, message: "the method does not exist" } };
     const request = params[0] as LogRequest;
     if (Number(request.toBlock) - Number(request.fromBlock) >= this.rangeLimit)
       return { error: { code: -32_614, message: `eth_getLogs is limited to a ${this.rangeLimit} range` } };
-    return { result: this.logs(request) };
+    const [logs, { count, isSilent }] = [this.logs(request), this.resultLimit];
+    if (logs.length <= count || isSilent) return { result: logs.slice(0, count) };
+    return { error: { code: -32_005, message: `query returned more than ${count} results` } };
   }
 
   #header(block: number) {
