@@ -21,7 +21,7 @@ export async function withVerifiedLists<Chain extends ListedChain>(
   check: (verified: Chain) => Promise<Text[]>,
 ): Promise<Text[]> {
   const hostKeys = chain.hostKeys ?? openHostKeys(chain);
-  let lacksKeys = false;
+  let lacksKeys = false as boolean;
   const boardsOf: BoardsOf = async (root) => {
     let accepted: readonly NamedDevice[] | undefined;
     const accepts = async (boards: readonly NamedDevice[]) => {

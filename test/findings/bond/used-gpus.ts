@@ -329,7 +329,7 @@ describe("A GPU that another lot lists", function () {
     const provider = {
       getBlockNumber: () => w.provider.getBlockNumber(),
       getBlock: (tag: number) => w.provider.getBlock(tag),
-      getLogs: () => Promise.reject(makeError("could not coalesce error", "UNKNOWN_ERROR", { error })),
+      getLogs: () => Promise.reject(Object.assign(new Error("could not coalesce error"), { error })),
     } as unknown as Provider;
     const chain = { ...context, provider };
     expect([await intake(chain), await checked("bond", chain)]).to.deep.equal(["warns", "warns"]);
