@@ -3,6 +3,7 @@ import { id } from "ethers";
 import type { Locator, Page } from "playwright-core";
 
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
+import type { Series } from "../../server/schemas/compute/series.ts";
 import { gpuModel } from "../../world/catalogue.ts";
 import { lookAt } from "./looking.ts";
 import { startStage, type Stage, type Visitor } from "./stage.ts";
@@ -54,11 +55,14 @@ describe("a wallet whose node cannot search the chain's history", function () {
     await press(page, "Offer these hours");
     await confirmAll(page);
     await stage.job.program.follow();
-    const rows = page.getByRole("region", { name: "Series", exact: true }).locator("tbody tr");
-    await press(rows.filter({ hasText: ", FI" }), "Manage");
-    await page.getByRole("tab", { name: "Take back", exact: true }).click();
-    await page.getByTestId("chosen").getByLabel("Take back all hours from", { exact: true }).selectOption({ index: 2 });
-    await press(page, "Take these hours back");
+    const listed = await fetch(`${stage.url}/v1/compute/series?lotId=${lotId}`);
+    const [series] = ((await listed.json()) as { items: Series[] }).items;
+    // The seller's own page takes a series from the API. This form finds it in the market's events.
+    await page.goto("/actions?action=compute+floor");
+    const form = page.getByRole("main");
+    await form.getByLabel("Series", { exact: true }).first().fill(series!.seriesId);
+    await form.getByLabel("Least price per GPU-hour").first().fill("1.5");
+    await press(form, "Preview");
     await dialog.getByText("searches too few blocks at a time").waitFor();
     expect(await dialog.getByText(MARK).count()).to.equal(0);
     await shoot("narrow-dialog-offer");

@@ -21,6 +21,8 @@ const usualScene = () => ({
   batching: undefined as string | undefined,
   labels: ["Approve", "Pay"],
   plan: {} as object,
+  /** Stands in for the next plan. */
+  planned: undefined as Promise<object> | undefined,
   /** The number of steps that get into a block, and the failure after them. */
   minedCount: Infinity,
   code: undefined as string | undefined,
@@ -97,6 +99,9 @@ describe("portal: the stages of an action's dialog", () => {
     onDone: () => void scene.said.push("done"),
     plan(planning: object) {
       scene.planning = planning;
+      const { planned } = scene;
+      scene.planned = undefined;
+      if (planned !== undefined) return planned;
       return Promise.resolve({
         steps: scene.labels.map((label) => ({ label, to: at("vault"), data: "0x00" })),
         ...scene.plan,
@@ -137,6 +142,19 @@ describe("portal: the stages of an action's dialog", () => {
     expect(scene.planning).to.include({ signingDelaySec: SIGNING_DELAY_SEC, signsEachStep: true });
     await opened({ isNamed: true });
     expect(scene.planning).to.include({ signingDelaySec: SIGNING_DELAY_SEC, signsEachStep: false });
+  });
+
+  it("shows the last preview, although an earlier one ends after it", async () => {
+    const { previewed, shown } = await opened();
+    let end: ((plan: object) => void) | undefined;
+    scene.planned = new Promise((resolve) => (end = resolve));
+    const slow = previewed();
+    await until(() => scene.planned === undefined, "the slow preview", { everyMs: 1 });
+    scene.connected = at("other");
+    await previewed();
+    end!({ steps: [] });
+    await slow;
+    expect(shown()).to.equal("refused Account_Changed");
   });
 
   it("saves the steps of a named account, and sends none", async () => {

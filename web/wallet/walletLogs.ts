@@ -142,7 +142,8 @@ function openAsking(wallet: Eip1193Provider): AskNode {
     const [tag] = call.params;
     if (call.method !== "eth_getBlockByNumber") return await send(call);
     // A range's header should show that the searched node has the block. Without a batch, the newest one shows as much.
-    if (isOfRange && Number(tag) <= Number(newest?.number)) return { result: newest };
+    // The reader takes only its number, unless it keeps the logs.
+    if (isOfRange && Number(tag) <= Number(newest?.number)) return { result: { number: tag } };
     const header = awaited.get(tag) ?? send(call).finally(() => awaited.delete(tag));
     awaited.set(tag, header);
     return await header;
