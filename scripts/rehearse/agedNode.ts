@@ -15,8 +15,6 @@ export const STATE_COUNT = 128;
 export interface AgedNode {
   /** Answers a call that has shown numbers. `ask` reaches the real node. */
   answer(call: RpcCall, ask: Ask): Promise<Answer>;
-  /** The shown number of a real block. */
-  shownNumber(realNumber: number): number;
   /** The shown number of a block that is named by a number, a hash or a word. An unknown block has `Infinity`. */
   numberOf(tag: string): Promise<number>;
   /**
@@ -145,7 +143,7 @@ export function openAgedNode(url: string): AgedNode {
     await askChain(url, "evm_mine", [Number(edge.timestamp) + sec]);
   }
 
-  return { answer, shownNumber, numberOf, age };
+  return { answer, numberOf, age };
 }
 
 function emptyHeader(number: number, gap: Gap): object {

@@ -3,8 +3,11 @@ import { createServer, request, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 
+import { toQuantity } from "ethers";
+
 import { MULTICALL, MULTICALL_ABI } from "../../server/chain/contractCalls.ts";
 import { REQUEST_MS } from "../../server/protocol/timedFetch.ts";
+import { askChain } from "../chaos/pace.ts";
 import type { AgedNode } from "./agedNode.ts";
 import { answerLate } from "./lateNode.ts";
 import { FREE_CREDITS, RANGE_REFUSALS, creditsOf, type RefuseRange, type RpcCall } from "./limits.ts";
@@ -58,8 +61,10 @@ export function compressedPlan(): Plan {
 
 interface Behind extends Pick<Network, "url">, Partial<Pick<Network, "resolveTag" | "onSent" | "sealedNumber">> {
   readonly aged?: AgedNode;
-  /** The newest block of the node that gets the next request, if that node is late. */
-  lateNumber?(): number | undefined;
+  /** The newest block of the node that gets a request with these calls, if that node is late. */
+  lateNumber?(calls: readonly RpcCall[]): number | undefined;
+  /** The tip that the node suggests. Anvil's own is 1 gwei, far above an L2's. */
+  readonly tipWei?: bigint;
 }
 
 const isMulticall = (address: string | null) => address?.toLowerCase() === MULTICALL.toLowerCase();
@@ -93,6 +98,8 @@ export async function startProvider(network: Behind, plan?: Plan): Promise<Provi
     const { to = "", data = "" } = (first ?? {}) as Record<string, string | undefined>;
     if (method === "eth_getCode" && isMulticall(first as string)) return { result: "0x60" };
     if (method === "eth_call" && isMulticall(to)) return await multicall(network.url, data, place);
+    if (network.tipWei !== undefined && (method === "eth_maxPriorityFeePerGas" || method === "eth_gasPrice"))
+      return { result: toQuantity(network.tipWei + (method === "eth_gasPrice" ? await baseFeeAt(network.url) : 0n)) };
     const answer = await post<Answer>(network.url, { jsonrpc: "2.0", ...call });
     if (method === "eth_sendRawTransaction" && answer.error === undefined) await network.onSent?.(first as string);
     return answer;
@@ -108,7 +115,7 @@ export async function startProvider(network: Behind, plan?: Plan): Promise<Provi
         return;
       }
       calls.push(...asked.map(({ method }) => ({ method })));
-      const lateNumber = network.lateNumber?.();
+      const lateNumber = network.lateNumber?.(asked);
       const answers = await Promise.all(asked.map((call) => answerOf(call, lateNumber)));
       const bodies = answers.map(({ result, error }, place) => ({
         jsonrpc: "2.0",
@@ -135,6 +142,11 @@ export async function startProvider(network: Behind, plan?: Plan): Promise<Provi
       server.closeAllConnections();
     },
   };
+}
+
+async function baseFeeAt(url: string): Promise<bigint> {
+  const header = (await askChain(url, "eth_getBlockByNumber", ["latest", false])) as { baseFeePerGas: string };
+  return BigInt(header.baseFeePerGas);
 }
 
 /** `place` has the block, and any overrides. */

@@ -7,7 +7,7 @@ import { buildOf } from "../../../scripts/compat/older.ts";
 import { freePort } from "../../../server/base/freePort.ts";
 import { until } from "../../../world/until.ts";
 import { firstFirms } from "./launch.ts";
-import { GPU_COUNT, PATIENT, type Firm, type Pilot } from "./network.ts";
+import { ETHER, GPU_COUNT, PATIENT, type Firm, type Pilot } from "./network.ts";
 
 // The network changes while it runs, and breaks. Three of four oracles make a report, so with one stopped, a report
 // shows that each of the others works.
@@ -106,7 +106,7 @@ export async function nameFaults(pilot: Pilot): Promise<void> {
 
   await chain.setBalance(firmB.card().gasAddress, "0");
   await untilStatus(pilot, new RegExp(`^FAIL +Gas.*Firm B.*Send ETH to ${firmB.card().gasAddress}`, "m"));
-  await chain.setBalance(firmB.card().gasAddress, "0.05");
+  await chain.setBalance(firmB.card().gasAddress, ETHER.gasKey);
 
   await firmB.stop("oracle");
   await untilStatus(pilot, /^FAIL +Oracles +Firm B does not answer.*starts `?rackbond oracle/m);

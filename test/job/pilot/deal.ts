@@ -4,13 +4,13 @@ import { Wallet } from "ethers";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import { until } from "../../../world/until.ts";
 import { lastFirms } from "./changes.ts";
-import { PATIENT, dayText, type Pilot } from "./network.ts";
+import { ETHER, PATIENT, dayText, type Pilot } from "./network.ts";
 
 // The guide's first deal, and the hand-over.
 
 const UNIT = 10n ** 6n;
 /** Without reports, the rent waits three days after its month, and the payment date fifteen at most. */
-const PAID_DAY_COUNT = 1 + 31 + 4;
+export const PAID_DAY_COUNT = 1 + 31 + 4;
 
 const investorOf = ({ ground }: Pilot) => ground.known["INVESTOR"]!;
 const cashOf = (pilot: Pilot, account: string) =>
@@ -19,7 +19,7 @@ const seniorOf = (pilot: Pilot) => pilot.contracts().classToken(pilot.deployment
 
 export async function openLease(pilot: Pilot): Promise<void> {
   const { operator, lessee, investor } = pilot;
-  for (const party of [lessee, investor]) await pilot.makeKey(party, "0.05");
+  for (const party of [lessee, investor]) await pilot.makeKey(party, ETHER.other);
   await Promise.all([operator, lessee, investor].map((party) => party.follow("money")));
   const DRAFT = /^draft\w*: (0x\w{64})/m.exec(await operator.follow("draft"))![1]!;
   await lessee.follow("sign", { DRAFT });
@@ -68,7 +68,7 @@ export async function borrow(pilot: Pilot): Promise<void> {
   expect((await cashOf(pilot, investorOf(pilot))) - beforeAssets).to.equal((2_000n - 10_000n) * UNIT);
 }
 
-/** Oracles that follow a two-second chain would need hours for the month's reports, so the month passes without them. */
+/** Oracles in real time would need hours for the month's reports, so the month passes without them. */
 export async function claim(pilot: Pilot): Promise<void> {
   const { chain, host, investor } = pilot;
   await Promise.all([host.stop("agent"), ...lastFirms(pilot).map((firm) => firm.stop("oracle"))]);

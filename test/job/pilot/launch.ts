@@ -9,7 +9,7 @@ import { signCard, type CardContent } from "../../../server/protocol/oracleCards
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import { until } from "../../../world/until.ts";
 import { CHAIN_ID } from "./chain.ts";
-import { GPU_COUNT, PATIENT, type Pilot } from "./network.ts";
+import { ETHER, GPU_COUNT, PATIENT, type Pilot } from "./network.ts";
 
 // From empty folders to the first report.
 
@@ -28,8 +28,8 @@ export async function makeCardsAndKeys(pilot: Pilot): Promise<void> {
     if (firm === platform) ground.known["KEEPER"] = /keeper's address is (\w+)/.exec(said)![1]!;
     firm.send("oracle/card.json", deployer, `cards/${firm.name}.json`);
   }
-  await pilot.makeKey(deployer, "1");
-  await pilot.makeKey(operator, "0.05");
+  await pilot.makeKey(deployer, ETHER.deployer);
+  await pilot.makeKey(operator, ETHER.other);
   await pilot.makeKey(auditor);
 }
 
@@ -108,7 +108,7 @@ export async function passChecks(pilot: Pilot): Promise<void> {
     expect(text).to.match(new RegExp(`^ok +${subject}`, "m"));
   expect(text).to.match(/^todo +Roles/m);
 
-  await pilot.makeKey(firmA, "0.05");
+  await pilot.makeKey(firmA, ETHER.other);
   await firmA.follow("bond");
   const isBonded = async () => !/Bonds.*Firm A/.test((await pilot.status()).text);
   expect(text).to.match(/Bonds.*Firm A/);

@@ -20,7 +20,9 @@ import { openParty, type Ground, type Party } from "./party.ts";
 export const MODEL = "NVIDIA H100 80GB HBM3";
 export const NETWORK_FILES = ["deployment.json", "methodology.json", "oracles.json"];
 export const GPU_COUNT = 8;
-/** Servers with default settings read a two-second chain up to 95 seconds late, and a report takes several steps. */
+/** The amounts of test ether that the guide names. */
+export const ETHER = { deployer: "0.05", gasKey: "0.005", other: "0.001" };
+/** A report takes several steps, and a restarted keeper searches a year of blocks. */
 export const PATIENT = { limitMs: 480_000, everyMs: 1_000 };
 /** The pilot's clock stays behind the true one, so that nothing it signs is dated in the future. */
 const PAST_DAY_COUNT = 70;

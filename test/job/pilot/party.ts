@@ -4,7 +4,6 @@ import { pathToFileURL } from "node:url";
 
 import { expect } from "chai";
 
-import { startProvider } from "../../../scripts/rehearse/provider.ts";
 import type { Closing } from "../../../server/base/closing.ts";
 import { launch, type Outcome, type Running, type Variables } from "../../../world/launch.ts";
 import { blocks } from "../../docs/markdown.ts";
@@ -45,8 +44,7 @@ export async function openParty(ground: Ground, name: string, own: Variables = {
   const { chain, closing, known, steps } = ground;
   const folder = join(ground.folder, name);
   mkdirSync(folder, { mode: 0o755 });
-  const node = await startProvider(chain);
-  closing.add(() => node.close());
+  const node = await chain.openAccount(name);
   const logFile = (what: string) => join(ground.folder, `${name}.${what}.log`);
   const exported: Record<string, string> = {};
   const variablesWith = (more: Variables): Variables => ({
@@ -97,7 +95,6 @@ export async function openParty(ground: Ground, name: string, own: Variables = {
   return {
     name,
     folder,
-    node,
     run,
     serve,
     /** Runs a block of the guide, whatever its exit code. */

@@ -52,6 +52,7 @@ describe("a pilot of separate firms, as its guide says", function () {
   it("reports while a firm is replaced", () => changes.replaceFirm(pilot));
   it("has lost no hour", () => changes.expectNoLostHour(pilot));
   it("names five faults in the status, each with its remedy", () => changes.nameFaults(pilot));
+  it("follows a year's worth of blocks", () => pilot.chain.addYearOfBlocks());
   it("opens a lease", () => deal.openLease(pilot));
   it("creates the facility", () => deal.createFacility(pilot));
   it("admits a new investor, who subscribes", () => deal.subscribe(pilot));

@@ -7,7 +7,7 @@ import { chromium, type Page } from "playwright-core";
 import { scaledMs } from "../../../server/base/timeLimit.ts";
 import { confirmAll, confirmClosing, settled, unfold } from "../../e2e/visiting.ts";
 import { injectWallet } from "../../e2e/wallet.ts";
-import { GPU_COUNT, type Pilot } from "./network.ts";
+import { ETHER, GPU_COUNT, type Pilot } from "./network.ts";
 import type { Party } from "./party.ts";
 
 // What the pilot's users do in a browser.
@@ -24,7 +24,9 @@ async function visit(pilot: Pilot, party: Party, path: string, act: (page: Page)
     context.setDefaultTimeout(scaledMs(200_000));
     await context.clock.setSystemTime(pilot.chain.nowAt() * 1000);
     const { privateKey } = await Wallet.fromEncryptedJson(party.read("key.json"), party.read("key.password").trim());
-    await injectWallet(context, new Wallet(privateKey), party.node.url);
+    // Real wallets count their own nonces, which the tests' wallet leaves to its node.
+    const node = await pilot.chain.openAccount(party.name, ({ method }) => method === "eth_getTransactionCount");
+    await injectWallet(context, new Wallet(privateKey), node.url);
     const page = await context.newPage();
     try {
       await page.goto(path);
@@ -43,7 +45,7 @@ async function visit(pilot: Pilot, party: Party, path: string, act: (page: Page)
 /** A second operator registers in the portal, and its agent runs with the settings that the portal shows. */
 export async function registerInPortal(pilot: Pilot): Promise<void> {
   const { secondOperator, secondHost, auditor, ground } = pilot;
-  await pilot.makeKey(secondOperator, "0.05");
+  await pilot.makeKey(secondOperator, ETHER.other);
   await secondHost.follow("enrol");
   let shown = "";
   await visit(pilot, secondOperator, "/operator/register", async (page) => {
