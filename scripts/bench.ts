@@ -5,7 +5,7 @@ import { type Row, tableOf } from "./bench/rows.ts";
 
 const log = (line: string) => process.stderr.write(`${line}\n`);
 
-const { only, json, data, ...scale } = readBenchOptions(process.argv.slice(2));
+const { only, json, data, lots, rows: picked, ...scale } = readBenchOptions(process.argv.slice(2));
 
 // Each group imports its modules only when it is measured.
 const MEASURES: Record<Group, () => Promise<Row[]>> = {
@@ -17,6 +17,7 @@ const MEASURES: Record<Group, () => Promise<Row[]>> = {
   tabs: async () => (await import("./bench/tabs.ts")).tabsRows(log, data, scale),
   scale: async () => (await import("./bench/scale.ts")).scaleRows(log, scale),
   strangers: async () => (await import("./bench/strangers.ts")).strangerRows(log),
+  age: async () => (await import("./bench/age.ts")).ageRows(log, { lots, rows: picked }),
 };
 
 const rows: Row[] = [];

@@ -1,9 +1,15 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 
+import { MAX_REPORTED_LOTS } from "../../server/protocol/telemetry/lotList.ts";
+import { whole as between } from "../../world/options.ts";
+
 /** The groups of measurements; each gives a set of rows. */
-export const GROUPS = ["gas", "ingest", "epoch", "api", "history", "tabs", "scale", "strangers"] as const;
+export const GROUPS = ["gas", "ingest", "epoch", "api", "history", "tabs", "scale", "strangers", "age"] as const;
 
 export type Group = (typeof GROUPS)[number];
+
+/** The groups that take long, and are measured only if they are named. */
+const NAMED_ONLY: readonly Group[] = ["scale", "strangers", "age"];
 
 export interface BenchOptions {
   only: Group[];
@@ -16,6 +22,9 @@ export interface BenchOptions {
   graceSec?: number;
   /** For `scale`: the version or commit that two of the four oracles run. For `tabs`: the one to compare with. */
   beside?: string;
+  /** For `age`: the number of lots, and parts of the names of the rows to measure. */
+  lots?: number;
+  rows?: string[];
 }
 
 function whole(text: string, step: number): number {
@@ -32,7 +41,7 @@ export function readBenchOptions(args: string[]): BenchOptions {
     .addOption(
       new Option("--only <groups...>", "measure only these groups")
         .choices(GROUPS)
-        .default(GROUPS.filter((group) => group !== "scale" && group !== "strangers")),
+        .default(GROUPS.filter((group) => !NAMED_ONLY.includes(group))),
     )
     .option("--json", "print only the results on standard output, as JSON", false)
     .option(
@@ -53,6 +62,8 @@ export function readBenchOptions(args: string[]): BenchOptions {
       "--beside <version>",
       "for scale: run two of the four oracles at this older version or commit, and compare; for tabs: compare with this version, commit or built folder",
     )
+    .option("--lots <n>", "for age: the number of lots (default: 350)", between(2, MAX_REPORTED_LOTS))
+    .option("--rows <texts...>", "for age: only the rows whose names contain one of these texts")
     .showHelpAfterError()
     .parse(args, { from: "user" })
     .opts<BenchOptions>();

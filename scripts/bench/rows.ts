@@ -10,6 +10,8 @@ export interface Row {
   ratio: number | null;
   target: number;
   met: boolean;
+  /** What a reader must know of the value, such as why it misses the target. */
+  note?: string;
 }
 
 interface Measure {
@@ -42,7 +44,7 @@ export function tableOf(rows: readonly Row[]): string {
     number(row.peerValue),
     row.ratio?.toFixed(3) ?? "",
     number(row.target),
-    row.met ? "" : "MISSED",
+    [row.met ? "" : "MISSED", row.note].filter(Boolean).join(": "),
   ]);
   const isNumber = (column: number) => [2, 4, 5, 6].includes(column);
   const widths = head.map((title, column) => Math.max(title.length, ...cells.map((line) => line[column]!.length)));

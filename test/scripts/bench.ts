@@ -116,9 +116,10 @@ describe("npm run bench", () => {
   for (const [args, said] of [
     [
       ["--only", "gas", "speed", "--json"],
-      "'speed' is invalid. Allowed choices are gas, ingest, epoch, api, history, tabs, scale, strangers.",
+      "'speed' is invalid. Allowed choices are gas, ingest, epoch, api, history, tabs, scale, strangers, age.",
     ],
     [["--only"], "argument missing"],
+    [["--only", "age", "--lots", "351"], "'351' is invalid"],
     [["--fast"], "unknown option '--fast'"],
   ] as const) {
     it(`refuses ${args.join(" ")}: ends with 1 and prints nothing on standard output`, () => {
