@@ -1,7 +1,8 @@
 import { owedAssets, suppliedAssets } from "../model/market.ts";
+import { readInPages } from "../protocol/pages.ts";
 import { incomeOf } from "./loans.ts";
 import { marketNow } from "../actions/lending/marketNow.ts";
-import { facilitiesOf, leasesOf, marketsOf, stateOf, type Choice } from "./places.ts";
+import { facilitiesOf, leasesOf, marketsOf, stateOf, type Choice, type FacilityPlace } from "./places.ts";
 import { plainText } from "./reasons.ts";
 import type { Holder } from "./steps.ts";
 import { inEachVault, waitingShares } from "./vault.ts";
@@ -27,16 +28,16 @@ export async function holdingsOf(holder: Holder, choice: Choice): Promise<Holdin
   };
   for (const asset of holder.assets)
     add("wallet", plainText(await classToken(asset).symbol()), await classToken(asset).balanceOf(account), asset);
-  for (const { address, classTokens } of await facilitiesOf(holder, choice)) {
-    const place = `facility ${address} (${await stateOf(holder, address)})`;
-    for (const token of classTokens.map(classToken)) {
-      const [shares, assets] = [await token.balanceOf(account), await token.claimableAssets(account)];
+  const facilities = await readInPages(await facilitiesOf(holder, choice), (one) => stakeIn(holder, one));
+  for (const { address, state, classes, claimableAssets } of facilities) {
+    const place = `facility ${address} (${state})`;
+    for (const { token, shares, assets } of classes) {
       if (shares + assets === 0n) continue;
-      const name = plainText(await token.name());
-      add(place, `shares of ${name}`, shares, await token.getAddress());
+      const name = plainText(await classToken(token).name());
+      add(place, `shares of ${name}`, shares, token);
       add(place, `to claim from ${name}`, assets, address);
     }
-    add(place, "fees or draws to claim", await contracts.facility(address).claimableAssets(account), address);
+    add(place, "fees or draws to claim", claimableAssets, address);
   }
   for (const own of await inEachVault(holder)) {
     const { vault } = own.contracts;
@@ -56,8 +57,9 @@ export async function holdingsOf(holder: Holder, choice: Choice): Promise<Holdin
     add(place, "lent", suppliedAssets(totals, supplyShares), loanToken);
     add(place, "you owe", owedAssets(totals, borrowShares), loanToken, "up");
   }
-  for (const leaseId of await leasesOf(holder, account, choice)) {
-    const { terms, status } = await leases.lease(leaseId);
+  const leaseIds = await leasesOf(holder, account, choice);
+  const ownLeases = await readInPages(leaseIds, async (leaseId) => [leaseId, await leases.lease(leaseId)] as const);
+  for (const [leaseId, { terms, status }] of ownLeases) {
     const place = `lease ${leaseId}`;
     const leftCount = status.endCount - status.settledCount;
     if (leftCount > 0n)
@@ -68,4 +70,20 @@ export async function holdingsOf(holder: Holder, choice: Choice): Promise<Holdin
   for (const asset of holder.assets) add("leases", "to collect", await leases.collectableAssets(account, asset), asset);
   add("compute market", "refused payments to collect", (await contracts.compute?.keptAssets(account)) ?? 0n);
   return holdings;
+}
+
+/** A facility's state, and what the account has in it. */
+async function stakeIn(holder: Holder, { address, classTokens }: FacilityPlace) {
+  const { contracts, account } = holder;
+  const inClass = async (token: string) => {
+    const { balanceOf, claimableAssets } = contracts.classToken(token);
+    const [shares, assets] = await Promise.all([balanceOf(account), claimableAssets(account)]);
+    return { token, shares, assets };
+  };
+  const [state, classes, claimableAssets] = await Promise.all([
+    stateOf(holder, address),
+    Promise.all(classTokens.map(inClass)),
+    contracts.facility(address).claimableAssets(account),
+  ]);
+  return { address, state, classes, claimableAssets };
 }

@@ -46,7 +46,7 @@ export async function proveOneHour(options: HourOptions): Promise<VerbResult> {
   const origin = { chainId: deployment.chainId, startBlock: deployment.startBlock, telemetry, registry };
   const api = options.api === undefined ? undefined : openApi({ api: options.api });
   const given = await proofOf(options, api);
-  const provider = await connectFirst(options.rpc, deployment);
+  const provider = await connectFirst(options.rpc, deployment, { portal: options.api });
   try {
     if (typeof given === "object" && given !== null && "below" in given)
       return await proveAbsence(provider, origin, given as AbsenceProof);

@@ -26,7 +26,7 @@ export async function replaceFaults(flags: OfficeFlags, command: Command): Promi
   const deployment = readDeployment(flags.deployment);
   const { id: deploymentId, chainId, addresses, replacedFaults = [] } = deployment;
   const replaced = getAddress(addresses.faults);
-  await withRun(flags, command, chainId, async (run) => {
+  await withRun(flags, command, deployment, async (run) => {
     const governance = await governanceOf(deployment, run.provider);
     const place = { purpose: "replacement", chainId, deployer: run.signer.address } as const;
     const kept = stateToResume(run.stateFile, place);

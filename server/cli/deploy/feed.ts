@@ -20,7 +20,7 @@ import { checkFolder, writeDeployment } from "./system.ts";
 export async function deployFeed(flags: SendingOptions, command: Command): Promise<void> {
   const deployment = readDeployment(flags.deployment);
   const { addresses } = deployment;
-  await withRun(flags, command, deployment.chainId, async (run) => {
+  await withRun(flags, command, deployment, async (run) => {
     if (addresses.lotFeed !== undefined) {
       process.stderr.write("The deployment has its feed already, so nothing was sent.\n");
       printResult({ lotFeed: addresses.lotFeed }, flags.json === true);
@@ -52,7 +52,7 @@ export async function deployAdapter(flags: AdapterFlags, command: Command): Prom
       "Deploy_PartOfDay",
       "the energy of a part of a day would read as a saving; leave --min-hours out for this figure",
     );
-  await withRun(flags, command, deployment.chainId, async (run) => {
+  await withRun(flags, command, deployment, async (run) => {
     const { lotFeed, registry } = contractsAt(deployment.addresses, run.provider);
     if (lotFeed === undefined)
       throw new Failure("Deploy_NoFeed", "this deployment has no telemetry feed; add one with: rackbond deploy feed");

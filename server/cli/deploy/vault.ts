@@ -28,7 +28,7 @@ import { writeDeployment } from "./system.ts";
 export async function deployVault(flags: VaultFlags, command: Command): Promise<void> {
   const deployment = readDeployment(flags.deployment);
   const { id: deploymentId, chainId, addresses, vaults = [] } = deployment;
-  await withRun(flags, command, chainId, async (run) => {
+  await withRun(flags, command, deployment, async (run) => {
     const {
       token: asset,
       code,

@@ -12,8 +12,9 @@ import { demandSameOptions, openRecord, stateToResume } from "./state.ts";
 
 /** `rackbond deploy version`: deploys new code for facilities, and prints the call that adds it to the factory. */
 export async function deployVersion(flags: SendingOptions, command: Command): Promise<void> {
-  const { id: deploymentId, chainId, addresses } = readDeployment(flags.deployment);
-  await withRun(flags, command, chainId, async (run) => {
+  const deployment = readDeployment(flags.deployment);
+  const { id: deploymentId, chainId, addresses } = deployment;
+  await withRun(flags, command, deployment, async (run) => {
     const { facilities, vault } = contractsAt(addresses, run.provider);
     // Today's facilities call functions that the leases and the valuation beside an older factory lack.
     if ((await answerOr(facilities.currencies(), undefined)) === undefined)

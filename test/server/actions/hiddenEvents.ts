@@ -73,7 +73,7 @@ describe("a portal that gives hints", () => {
   const statusesOf = async (name: keyof typeof ids) =>
     (await proposalsWith(await governance(), [ids[name]])).at(-1)?.status;
   const staffFinds = async (text: string) => {
-    const reading = Promise.resolve(cancelProposal.fields.proposal.read(text, context, {}));
+    const reading = Promise.resolve(cancelProposal.fields.proposal.read(text, context, {} as never));
     return await reading.then((found) => found.proposalId, codeOf);
   };
   const lies: Record<string, Lie> = { "is honest": (logs) => logs, ...LIES };

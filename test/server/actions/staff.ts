@@ -144,6 +144,7 @@ describe("the staff's commands", () => {
     const provider = Object.assign({} as Provider, {
       getBlock: s.provider.getBlock.bind(s.provider),
       getBlockNumber: () => s.provider.getBlockNumber(),
+      getLogs: s.provider.getLogs.bind(s.provider),
       send: (method: string, params: unknown[]) => s.provider.send(method, params.slice(0, 2)),
     });
     const context = { ...s, provider, account: s.cast.admin.address, asset: { symbol: "tUSD", decimalCount: 6 } };

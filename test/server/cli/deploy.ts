@@ -78,7 +78,7 @@ describe("rackbond deploy", function () {
       state: file("running.json"),
       confirmations: 1n,
     };
-    await withRun(flags, new Command(), stage.chain.chainId, async () => {
+    await withRun(flags, new Command(), { chainId: stage.chain.chainId, startBlock: 0 }, async () => {
       expect(await refusalOf(deployArgs(), "running.json")).to.contain("running.json is in use by process");
       expect(await refusalOf(deployArgs())).to.contain(`the key of ${DEPLOYER.address} is in use by process`);
     });
