@@ -130,7 +130,9 @@ export function openFollower(provider: Provider, deployment: Deployment, searche
         own.some((one) => one === contract) && events.includes(name);
       books.push({
         reset: () => void (book = open()),
-        add: (event) => void (isOwn(event) && book.add(event as Parameters<typeof book.add>[0])),
+        add(event) {
+          if (isOwn(event)) book.add(event as Parameters<typeof book.add>[0]);
+        },
       });
       return async (nowAt, isQuiet) => {
         if (history === "known" && (secSince(lookedAt, nowAt) >= QUIET_SEC || !isQuiet(book))) {
