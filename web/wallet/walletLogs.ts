@@ -44,6 +44,8 @@ const MAX_RANGE_COUNT = 2_000;
 const SHORT_COUNT = 10_000;
 /** Repeated and shortened ranges may multiply the requests by this much. */
 const SPARE_FACTOR = 4;
+/** The reader does without any other method that a wallet lacks. */
+const NEEDED = ["eth_getLogs", "eth_getBlockByNumber"];
 
 /** Answers `eth_getLogs` for any range of blocks. No search begins before the deployment. */
 export function walletLogs(
@@ -130,7 +132,7 @@ function openAsking(wallet: Eip1193Provider): AskNode {
       if (params[0] === "latest") newest = result as RpcHeader | null;
       return { result };
     } catch (thrown) {
-      const isLacked = method === "eth_getBlockReceipts" && walletFaultOf(thrown) === "Wallet_Unable";
+      const isLacked = !NEEDED.includes(method) && walletFaultOf(thrown) === "Wallet_Unable";
       const error = isLacked ? { code: -32_601 } : nodeErrorIn(thrown);
       if (error !== undefined) return { error };
       // After this code the reader tries a shorter range.
