@@ -14,6 +14,12 @@ export function apiOption(purpose?: string): Option {
   return typedApiOption(purpose).env("RACKBOND_API");
 }
 
+/** The portal that a verb's options name, or else the environment's. */
+export function portalIn(options: object): string | undefined {
+  const { api, portal } = options as { api?: string; portal?: string };
+  return (api ?? portal ?? process.env["RACKBOND_API"]) || undefined;
+}
+
 /** A `preAction` hook that drops the environment's portal unless it is needed, so that such a run works without one. */
 export function usingDefaultApiIf(isNeeded: (command: Command) => boolean): (command: Command) => void {
   return (command) => {

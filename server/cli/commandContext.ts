@@ -13,10 +13,10 @@ import { contractsAt, type Contracts } from "../protocol/contracts.ts";
 import { parseDeployment, type Deployment } from "../protocol/deployment.ts";
 import { wholeIn } from "../wording/typedAmount.ts";
 import { accountIndex, catchUp } from "./accountIndex.ts";
+import { portalIn } from "./apiOption.ts";
 import { feeRules, openGasKey } from "./gasKey.ts";
 import { guardedSender, invocationOf, isInDoubt, openOwn, type Attempt, type VerbSender } from "./interruption.ts";
 import { withKeyless, withoutKeyless, type KeylessOptions } from "./multisig/flags.ts";
-import { portalIn } from "./portalDefault.ts";
 import type { RecordingSender } from "./sender.ts";
 
 // Shared by the commands of a person with a key: their options, and what is opened for a verb.

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 
-import { apiOption } from "./apiOption.ts";
+import { apiOption, portalIn } from "./apiOption.ts";
 import { markRequired } from "./help.ts";
 
 // Lets a user's commands work without a deployment file: they then take the one that is saved for the portal.
@@ -28,12 +28,6 @@ export function withPortalDefault(command: Command): Command {
 /** The portal that a verb was given, by its option or the environment. */
 export function portalOf(verb: Command): string | undefined {
   return portalIn(verb.opts());
-}
-
-/** The same for a verb's options. */
-export function portalIn(options: object): string | undefined {
-  const { api, portal } = options as { api?: string; portal?: string };
-  return (api ?? portal ?? process.env["RACKBOND_API"]) || undefined;
 }
 
 /** Whether a verb runs without a deployment file of the user's own. */
