@@ -39,7 +39,7 @@ describe("portal: an approval and its call, behind a late node", () => {
       const { number } = heads.findLast(({ atMs }) => Date.now() - atMs >= LATE_MS)!;
       const call = { id: 1, method, params: params as unknown[] };
       const { result, error } = await answerLate(call, number, async (asked) => ({
-        result: await node.request(asked),
+        result: await node.request(asked as typeof call),
       }));
       if (error !== undefined) throw new RpcError(-32_603, "Internal JSON-RPC error.", error);
       return result;

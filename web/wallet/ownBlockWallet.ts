@@ -16,8 +16,8 @@ export function ownBlockWallet(wallet: Eip1193Provider): Eip1193Provider & Pick<
     request(call) {
       const { method, params = [] } = call;
       if (!READS.test(method) || !Array.isArray(params)) return wallet.request(call);
-      return reader.send(method, params).catch(({ cause }: Error) => {
-        throw cause;
+      return reader.send(method, params).catch((error: unknown) => {
+        throw (error as Error).cause ?? error;
       });
     },
   };
