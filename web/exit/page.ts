@@ -97,7 +97,7 @@ async function connect(wallet: Eip1193Provider): Promise<void> {
   // The deployment file names no node, so the page cannot add the chain to a wallet.
   if (Number(await patientWallet(wallet).request({ method: "eth_chainId" })) !== deployment.chainId)
     await switchWallet(wallet, deployment.chainId, () => Promise.reject(new WalletProblem("Wallet_UnknownChain")));
-  const chain = await openChain(wallet, getAddress(account), deployment, { watch: WATCH });
+  const chain = await openChain(wallet, getAddress(account), deployment, { watch: WATCH, isGathering: true });
   const holder = await openHolder(deployment, chain.provider, chain.account);
   const rowOf = (verb: Verb) =>
     element(

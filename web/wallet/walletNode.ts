@@ -1,5 +1,6 @@
 import { BrowserProvider, type JsonRpcError, type JsonRpcPayload } from "ethers";
 import { Failure } from "../../server/base/failure.ts";
+import { gatheredViews, type Gathering } from "../../server/protocol/gatheredViews.ts";
 import { isLocalChain } from "../../server/protocol/localChain.ts";
 import { giveShortcuts, type Hints } from "../../server/protocol/searches.ts";
 import type { Eip1193Provider } from "./eip1193.ts";
@@ -15,6 +16,8 @@ export interface NodeOptions {
   /** Whether the wallet only passes reads to the portal, which answers a whole search at once and has its own limits. */
   readonly isRelay?: boolean;
   readonly watch?: SearchWatch | undefined;
+  /** Whether long lists are read outside `reading` too. Many views that are called together then go as one call. */
+  readonly isGathering?: boolean;
 }
 
 /** The node behind a wallet. Every page reads through this. */
@@ -27,6 +30,9 @@ export interface WalletNode {
   /** Notes a mined transaction of the account. For some seconds, no read then shows an earlier state. */
   keepTo: (receipt: { readonly blockNumber: number }) => void;
 }
+
+/** ethers passes each request on from a timer, so calls that were made together arrive a moment apart. */
+const GATHERING: Gathering = { leastCount: 11, soon: (send) => setTimeout(send, 4) };
 
 /** It passes on what the reader of events says, where ethers would report an unknown error. */
 class WalletProvider extends BrowserProvider {
@@ -47,7 +53,14 @@ export function openNode(given: Eip1193Provider, searched: Searched, options: No
     request: (call) => (call.method !== "eth_getLogs" ? single : isRelay ? given : logs).request(call),
   };
 
-  let asked = wallet;
+  const gathered = gatheredViews((params) => wallet.request({ method: "eth_call", params }), GATHERING);
+  const usual: Eip1193Provider = {
+    request: (call) =>
+      options.isGathering === true && call.method === "eth_call"
+        ? gathered(call.params as unknown[])
+        : wallet.request(call),
+  };
+  let asked = usual;
   const switching: Eip1193Provider = { request: (call) => asked.request(call) };
   const provider = new WalletProvider(switching, searched.chainId, { cacheTimeout: -1 });
   if (portal !== undefined && !isLocal) {
@@ -64,7 +77,7 @@ export function openNode(given: Eip1193Provider, searched: Searched, options: No
       try {
         return await work();
       } finally {
-        asked = wallet;
+        asked = usual;
         await provider.getNetwork(); // throws if the wallet has changed to another chain meanwhile
       }
     },
