@@ -119,7 +119,8 @@ function lastSentRecord(places: readonly Place[], name: string): LastSentRecord 
       for (const place of places) {
         try {
           mkdirSync(place(), { recursive: true, mode: 0o700 });
-          return replaceFileSync(join(place(), `${name}.last`), JSON.stringify(sent));
+          replaceFileSync(join(place(), `${name}.last`), JSON.stringify(sent));
+          return;
         } catch {
           // A command that has paid must not fail here.
         }

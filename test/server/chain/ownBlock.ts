@@ -32,8 +32,10 @@ describe("a sender behind an address with a late node", () => {
     chain = simulatedChain({ chainId });
     chain.mineEmpty(20);
     const service = (node = await startService(chain));
-    node.rules.reply = () =>
-      void (chain.pool.length > 0 && chain.mine([{ ...CALL, address: ZeroAddress, topics: [] }]));
+    node.rules.reply = () => {
+      if (chain.pool.length > 0) chain.mine([{ address: ZeroAddress, topics: [], data: "0x" }]);
+      return undefined;
+    };
     const connected = (provider = await connectChain(node.url, chainId, { outageMs: 0 }));
     signed = [];
     closing.add(() => service.close());
@@ -98,7 +100,10 @@ describe("a sender behind an address with a late node", () => {
       await senderWith().send(CALL);
       node.forget();
       let requestCount = 0;
-      node.rules.reply = () => void requestCount++;
+      node.rules.reply = () => {
+        requestCount++;
+        return undefined;
+      };
       node.rules.answer = () => ({ result: "0x01" });
       await Promise.all(Array.from({ length: 100 }, () => provider.call(CALL)));
       expect([node.calls.length, requestCount]).to.deep.equal([100, 10]);
@@ -136,6 +141,12 @@ describe("a sender behind an address with a late node", () => {
       provider.keepTo({ number: 99, atMs: Date.now() - OWN_BLOCK_MS + 200 });
       node.rules.answer = ({ params }) => (params[1] === "0x63" ? saying("header not found") : undefined);
       expect(await Promise.all([provider.getCode(ZeroAddress), provider.getBlockNumber()])).to.deep.equal(["0x", 20]);
+    });
+
+    it("at `latest` if the clock was set back since", async () => {
+      provider.keepTo({ number: 10, atMs: Date.now() + 3_600_000 });
+      await provider.getCode(ZeroAddress);
+      expect(lastParams()[1]).to.equal("latest");
     });
 
     it("at `latest` on a local chain, and after somebody else's receipt", async () => {

@@ -114,7 +114,8 @@ describe("rackbond prove on an old chain", function () {
     const { out, said } = await prove();
     expect(out).to.contain(`${lastEpoch} reports, 0 faults, ${lastEpoch} not checked`);
     expect(transactionCount()).to.equal(25);
-    expect(node.calls.length).to.be.below(400);
+    // The day takes about 400 calls. The old headers alone would add 120.
+    expect(node.calls.length).to.be.below(480);
     expect(said).to.match(/events of blocks 1 to \d+ come from .*RACKBOND_EVENTS=off/);
     expect(said).to.contain("the times of old blocks").and.to.contain("the transactions of old blocks");
   });
