@@ -45,7 +45,8 @@ export function openOwnBlock(send: Send): OwnBlockReader {
   let own: OwnBlock = { number: 0, atMs: -Infinity };
   /** State is read at the newest block that a node has named since, so that it is never older than a known head. */
   let stateNumber = 0;
-  const isKept = () => Date.now() < own.atMs + OWN_BLOCK_MS;
+  /** A clock that is set back must not prolong it. */
+  const isKept = () => Math.abs(Date.now() - own.atMs) < OWN_BLOCK_MS;
 
   /** Repeats a request while late nodes answer. Once the time is over, any answer counts. */
   const fromCaughtUp = async (request: () => Promise<unknown>, isBehind = (_: unknown) => false): Promise<unknown> => {

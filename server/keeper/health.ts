@@ -30,6 +30,7 @@ export function keeperHealth({ everyMs, isLocal, gasHourCount, elapsedMs = () =>
   const figures = { turnAt: 0, actionCount: 0, failureCount: 0, alertCount: 0, searchCount: 0 };
   let ofTurn: KeeperObstacle | null = "starting";
   let endedMs = elapsedMs();
+  let isSearchFailing = false;
 
   return {
     /** Runs a turn, and notes how it ended. */
@@ -50,11 +51,14 @@ export function keeperHealth({ everyMs, isLocal, gasHourCount, elapsedMs = () =>
         endedMs = elapsedMs();
       }
     },
+    /** Notes how the last search of the events ended. */
+    noteSearch: (hasFailed: boolean): void => void (isSearchFailing = hasFailed),
     /** Counts a call that failed without ending its turn. */
     countFailure: (): void => void (figures.failureCount += 1),
     obstacle(): KeeperObstacle | null {
       if (elapsedMs() - endedMs > everyMs + LONGEST_MS) return "stuck";
-      return ofTurn ?? (gasHourCount() === 0 ? "gas" : figures.searchCount > 0 ? "starting" : null);
+      const ofSearch = figures.searchCount === 0 ? null : isSearchFailing ? "failing" : "starting";
+      return ofTurn ?? (gasHourCount() === 0 ? "gas" : ofSearch);
     },
     figures: (): Readonly<typeof figures> => figures,
   };

@@ -118,6 +118,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
   let review = openWarden();
   /** The calls that have waited for the search. As soon as that has ended, the facilities are reviewed again. */
   const held = new Map<string, KeeperAction>();
+  let holdCount = 0;
 
   const listedBy = listedLots(contracts);
   const lotsOf = async (address: string) => {
@@ -133,13 +134,14 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
 
   /** Settles every period of the facilities' leases that has ended, as far as its meters and its index allow. */
   const settleFinanced = async ({ financed, leaseIds, isWhole }: Roll, turn: Turn): Promise<Rents> => {
-    const rents: Rents = { waiting: new Map(), leaseIds, owingLotIds: new Set(), isWhole };
+    const rents: Rents = { waiting: new Map(), leaseIds, owingLotIds: new Set(), heldPayees: new Set(), isWhole };
     // Most leases have no period that has ended. Asking that for all together saves a request for each.
     const endsAt = await Promise.all(financed.map((one) => nextEndAt(contracts, one)));
     for (const [place, one] of financed.entries()) {
       const { terms, status } = one.lease;
-      const doneCount = turn.actions.length;
+      const [doneCount, heldBefore] = [turn.actions.length, holdCount];
       const wait = await serve({ ...one, nextEndAt: endsAt[place] }, turn);
+      if (holdCount > heldBefore) rents.heldPayees.add(status.payee);
       if (status.owedAssets > 0n || turn.actions.length > doneCount) rents.owingLotIds.add(terms.lotId);
       if (wait !== undefined) rents.waiting.set(status.payee, [...(rents.waiting.get(status.payee) ?? []), wait]);
     }
@@ -174,6 +176,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
   /** Whether a payment date might pay otherwise once the search has ended. Waiting costs little: a late date pays as on its day. */
   const needsSearch = async (address: string, rents: Rents, waitsForRent: boolean, nowAt: bigint): Promise<boolean> =>
     !rents.isWhole ||
+    rents.heldPayees.has(address) ||
     [...held.values()].some(({ verb, subject }) => verb.startsWith("declare") && subject.endsWith(address)) ||
     (await hasOverdueSales(contracts, await pledgedTo(address), nowAt, waitsForRent));
 
@@ -252,6 +255,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
         if (follower.isSearching() && isIrreversible(action)) {
           const subject = `${action.verb} ${action.subject}`;
           held.set(subject, action);
+          holdCount += 1;
           throw new Postponed({ subject, cause: { kind: "Searching" } });
         }
         const untilAt = await heldUntilAt(action);
@@ -324,6 +328,8 @@ interface Rents {
   readonly isWhole: Roll["isWhole"];
   /** Lots whose invoices may be unpaid. */
   readonly owingLotIds: Set<bigint>;
+  /** The payees for whose leases a call waits for the search. A default, for example, pays rent from the deposit. */
+  readonly heldPayees: Set<string>;
 }
 
 /**

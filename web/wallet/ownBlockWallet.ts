@@ -11,12 +11,18 @@ export function ownBlockWallet(wallet: Eip1193Provider): Eip1193Provider & Pick<
       throw Object.assign(new Error(method, { cause }), { error: nodeErrorIn(cause), payload: { method } });
     }),
   );
+  let caughtUp: Promise<unknown> | undefined;
   return {
-    keepTo: (block) => reader.keepTo(block),
-    request(call) {
+    keepTo(block) {
+      reader.keepTo(block);
+      // A receipt can be hours old when the page sees it. Reads then name the newest block instead.
+      caughtUp = reader.send("eth_blockNumber", []).catch(() => undefined);
+    },
+    async request(call) {
       const { method, params = [] } = call;
-      if (!READS.test(method) || !Array.isArray(params)) return wallet.request(call);
-      return reader.send(method, params).catch((error: unknown) => {
+      if (!READS.test(method) || !Array.isArray(params)) return await wallet.request(call);
+      if (caughtUp !== undefined) await caughtUp;
+      return await reader.send(method, params).catch((error: unknown) => {
         throw (error as Error).cause ?? error;
       });
     },

@@ -151,7 +151,11 @@ async function run(options: Options): Promise<void> {
       isSearchRunning = true;
       void keeper
         .search()
-        .catch((error: unknown) => provider.destroyed || onFailure("the search of the chain's events", error))
+        .then(() => health.noteSearch(false))
+        .catch((error: unknown) => {
+          health.noteSearch(true);
+          if (!provider.destroyed) onFailure("the search of the chain's events", error);
+        })
         .finally(() => (isSearchRunning = false));
     };
     if (isOnce) {

@@ -162,6 +162,27 @@ describe("a restarted keeper", () => {
     expect(await turn()).to.deep.equal(["waits: payment", "waits: sold"]);
   });
 
+  it("holds a date behind the default of its own lessee, whose deposit then pays, but not behind a stranger's", async () => {
+    const overdue = (payee: string) => {
+      const { status } = leaseWith(1n, payee, { periodCount: 1n, owedAssets: 10n ** 11n, depositAssets: 10n ** 11n });
+      const index = { floorAssets: 0n, source: ZeroAddress };
+      return restarted({
+        "facility.lotCount": payee === "facility" ? 1n : 0n,
+        "facility.standstillUntilAt": 0n,
+        "leases.leaseCount": 1n,
+        "leases.leaseOf": 1n,
+        "leases.lease": { terms: { lotId: 1n, asset: at("asset"), payment: { cureSec: DAY }, index }, status },
+        "leases.receivable": { assets: 10n ** 11n, dueAt: NOW - 20n * DAY, lateFeeAssets: 0n },
+        "leases.owedAssets": payee === "facility" ? 10n ** 11n : 0n,
+      });
+    };
+    const { keeper, turn } = overdue("facility");
+    expect(await turn()).to.deep.equal(["waits: default", "waits: payment", "waits: sold"]);
+    await keeper.search();
+    expect((await turn()).map((call) => call.split("(")[0])).to.deep.equal(["declareDefault", "distribute"]);
+    expect(await overdue("stranger").turn()).to.include("distribute()");
+  });
+
   it("finds without events a lot's former lease, a lost lot's lease and a former debtor, among a stranger's leases", async () => {
     const leases = {
       3: leaseWith(1n, "operator", { settledCount: 0n }),
@@ -193,6 +214,8 @@ describe("a restarted keeper", () => {
       ["starting", 1],
       [null, 0],
     ]);
+    health.noteSearch(true);
+    expect(await after(true)).to.deep.equal(["failing", 1]);
     gasHourCount = 0;
     expect(await after(true)).to.deep.equal(["gas", 1]);
   });
