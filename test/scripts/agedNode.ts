@@ -6,6 +6,7 @@ import { STATE_COUNT, openAgedNode } from "../../scripts/rehearse/agedNode.ts";
 import { RANGE_REFUSALS } from "../../scripts/rehearse/limits.ts";
 import { startProvider, type Provider } from "../../scripts/rehearse/provider.ts";
 import { MULTICALL, MULTICALL_ABI } from "../../server/chain/contractCalls.ts";
+import { send } from "../../server/protocol/contracts.ts";
 import { DAY_SEC } from "../../server/protocol/seconds.ts";
 import { startEmptyChain, type OwnSite } from "../worlds/chain.ts";
 
@@ -39,7 +40,7 @@ describe("a stand-in for an old chain", () => {
     node = await startProvider({ url: site.chain.url, aged, lateNumber: () => lateNumber }, plan);
     await site.provider.send("anvil_setBalance", [key.address, toQuantity(10n ** 18n)]);
     await site.provider.send("anvil_setCode", [LOGGER, LOGGER_CODE]);
-    const emit = async () => (await (await key.connect(site.provider).sendTransaction({ to: LOGGER })).wait())!.hash;
+    const emit = async () => (await send(key.connect(site.provider).sendTransaction({ to: LOGGER }))).hash;
     firstHash = await emit();
     await aged.age(DAY_SEC);
     lastHash = await emit();

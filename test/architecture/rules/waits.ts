@@ -43,7 +43,7 @@ export const RECEIPT_READERS: Readonly<Record<string, string>> = {
 /** Files that ask for a receipt themselves. The rehearsal's stand-ins for nodes only answer such requests. */
 export function ownReceipts(files: TextFile[]): string[] {
   return files
-    .filter(({ path }) => !/^(?:test\/|scripts\/rehearse\/(?:limits|preconfirming)\.ts)/.test(path))
+    .filter(({ path }) => !/^(?:test\/|scripts\/rehearse\/(?:agedNode|blockTags|limits|preconfirming)\.ts)/.test(path))
     .filter(({ text }) => RECEIPTS.test(text))
     .map(({ path }) => path);
 }

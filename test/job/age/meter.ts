@@ -1,3 +1,5 @@
+import type { Interface } from "ethers";
+
 import { RANGE_REFUSALS, type RpcCall } from "../../../scripts/rehearse/limits.ts";
 import type { Plan } from "../../../scripts/rehearse/provider.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
@@ -50,7 +52,7 @@ export function openMeter(): Meter {
 /** A call's method, with the function that it calls or the first event that it searches. */
 function kindOf({ method, params }: RpcCall): string {
   const { data, topics, blockHash } = (params[0] ?? {}) as { data?: string; topics?: unknown[]; blockHash?: string };
-  const abis = Object.values(INTERFACES);
+  const abis: Interface[] = Object.values(INTERFACES);
   if (method === "eth_call" && data?.startsWith(GATHERED) === true) return "eth_call of several views";
   if (method === "eth_call" && data !== undefined && data.length >= 10) {
     const selector = data.slice(0, 10);

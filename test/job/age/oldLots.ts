@@ -1,6 +1,6 @@
 import { createECDH } from "node:crypto";
 
-import { Wallet, encodeBytes32String, id, toQuantity } from "ethers";
+import { Wallet, encodeBytes32String, id, toQuantity, type Interface } from "ethers";
 
 import { askChain } from "../../../scripts/chaos/pace.ts";
 import type { AgedNode } from "../../../scripts/rehearse/agedNode.ts";
@@ -48,16 +48,17 @@ export function hostNamed(name: string) {
 /** Lets the time pass with these lots. */
 export async function addOldLots(past: Past, lotCount: number): Promise<void> {
   const { url, aged, files, registry, auditor, fromAt, toAt } = past;
+  const abi: Interface = INTERFACES.registry;
   const planned: { at: number; from: string; data: string }[] = [];
   const plan = (at: number, from: string, name: string, values: unknown[]) =>
-    planned.push({ at, from, data: INTERFACES.registry.encodeFunctionData(name, values) });
+    planned.push({ at, from, data: abi.encodeFunctionData(name, values) });
 
   for (let index = 0; index < lotCount; index++) {
     const [lotId, siteId] = [index + 1, 1 + Math.floor(index / LOTS_PER_OPERATOR)];
     const operator = new Wallet(id(`old operator ${siteId}`)).address;
     const at = fromAt + 60 + Math.floor((index * (toAt - fromAt - DAY_SEC - 120)) / lotCount);
     const { x, y, uuids } = hostNamed(`old-${lotId}`);
-    const host = { nodeId: String(lotId), nodeKeyHash: nodeKeyHash(x, y) };
+    const host = { nodeId: BigInt(lotId), nodeKeyHash: nodeKeyHash(x, y) };
     const devices = uuids.map((name) => ({ name, anchor: identityAnchor(name), ...host }));
     const root = identityRootOf(devices);
     await files.put("identities", root, identityLines(devices));
@@ -80,7 +81,7 @@ export async function addOldLots(past: Past, lotCount: number): Promise<void> {
     await aged.age(at - nowAt);
     nowAt = at;
     const { status } = (await ask("eth_getTransactionReceipt", hash)) as Record<string, string>;
-    if (status !== "0x1") throw new Error(`${INTERFACES.registry.parseTransaction({ data })!.name} failed`);
+    if (status !== "0x1") throw new Error(`${abi.parseTransaction({ data })!.name} failed`);
   }
   await aged.age(toAt - nowAt);
   await ask("evm_setAutomine", true);
