@@ -45,7 +45,8 @@ export async function seenNow(registry: Registry, lotId: bigint): Promise<LotNow
  */
 export async function nodeKeys(chain: RegistryChain, nodeIds?: readonly bigint[], at: At = {}): Promise<NodeKeys> {
   const { registry } = chain.contracts;
-  const nodeCount = await registry.nodeCount(at);
+  const leastBlock = at.blockTag ?? (await chain.provider.getBlockNumber());
+  const nodeCount = await registry.nodeCount({ blockTag: leastBlock });
   const wanted = nodeIds && new Set(nodeIds.filter((nodeId) => nodeId >= 1n && nodeId <= nodeCount));
   const wantedCount = wanted?.size ?? Number(nodeCount);
   if (wantedCount === 0) return new Map();
@@ -62,7 +63,8 @@ export async function nodeKeys(chain: RegistryChain, nodeIds?: readonly bigint[]
   const named = wanted === undefined || wanted.size > TOPIC_COUNT ? [] : [[...wanted].map((one) => toBeHex(one, 32))];
   const topics = [INTERFACES.registry.getEvent("NodeRegistered").topicHash, ...named];
   const filter = { address: await registry.getAddress(), topics };
-  const keys = keysIn(await hintedLogs(chain, filter, (logs) => Promise.resolve(keysIn(logs).size === wantedCount)));
+  const isAll = (logs: readonly Log[]) => Promise.resolve(keysIn(logs).size === wantedCount);
+  const keys = keysIn(await hintedLogs({ ...chain, leastBlock }, filter, isAll));
   if (keys.size < wantedCount) throw new MissingHistory("it does not give the events that registered the hosts' keys");
   return keys;
 }
@@ -96,7 +98,8 @@ export async function rootsOfLot(chain: RegistryChain, lotId: bigint): Promise<H
 }
 
 /** The root with which a lot was registered, and those that replaced it, with their blocks. */
-export async function rootHistory(chain: RegistryChain, lotId: bigint, at: Required<At>) {
+export async function rootHistory(given: RegistryChain, lotId: bigint, at: Required<At>) {
+  const chain = { ...given, leastBlock: at.blockTag };
   const { registry } = chain.contracts;
   // Older registries count neither changes nor roots.
   const [{ identityRoot }, changeCount, rootCount, lotCount] = await Promise.all([

@@ -13,7 +13,7 @@ export type { EventFilter };
 export interface SearchedChain {
   readonly provider: Provider;
   readonly deployment: { readonly startBlock: number };
-  /** An own search reaches this block, even if a late node names an older one as its newest. */
+  /** A search reaches this block, even if a late node names an older one as its newest. */
   readonly leastBlock?: number;
 }
 
@@ -75,7 +75,7 @@ export async function hintedLogs(chain: SearchedChain, filter: EventFilter, isAl
   });
   if (logs === undefined) return await searchedLogs(chain, filter, isAll);
   if (isAll !== undefined && (await holds(isAll, logs, await provider.getBlockNumber()))) return [...logs];
-  const newest = await logsSince(provider, filter, toBlock + 1);
+  const newest = await logsSince(provider, filter, toBlock + 1, chain.leastBlock);
   const all = logs.concat(newest.logs);
   if (isAll === undefined || (await holds(isAll, all, newest.toBlock))) return all;
   hints.onUnused?.("the contracts show that it has left out events");

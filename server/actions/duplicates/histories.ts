@@ -11,7 +11,7 @@ import {
 import { answerOr } from "../../protocol/contracts.ts";
 import { MissingHistory } from "../../protocol/history.ts";
 import { readInPages } from "../../protocol/pages.ts";
-import { hintedLogs } from "../../protocol/searches.ts";
+import { hintedLogs, searchedLogs } from "../../protocol/searches.ts";
 import { topicOfIds } from "../ids.ts";
 import { decodeListingEvents, registryFilter, type ListedChain } from "./lists.ts";
 
@@ -40,10 +40,24 @@ export async function readHistories(
     const existingIds = [...lotIds].filter((lotId) => lotId <= lotCount);
     return (await readInPages(existingIds, (lotId) => isWhole(chain, eventsByLot.get(lotId) ?? [], at))).every(Boolean);
   };
-  const logs = (await hintedLogs(chain, filter, isAll)).filter(isWanted);
+  let logs = (await hintedLogs(chain, filter, isAll)).filter(isWanted);
+  // A lien binds a list even after its evidence was revoked, and no view shows that.
+  const attested = listingsIn(decodeListingEvents(chain, logs)).filter(({ mayHaveEvidence }) => mayHaveEvidence);
+  const attestedIds = new Set(attested.map(({ lotId }) => lotId));
+  const bareIds = [...lotIds].filter((lotId) => !attestedIds.has(lotId));
+  if ((await financedAmong(chain, bareIds)).length > 0) logs = (await searchedLogs(chain, filter)).filter(isWanted);
   if (decodeListingEvents(chain, logs).filter(({ name }) => name === "LotRegistered").length < lotIds.size)
     throw new MissingHistory("it does not give the events that registered the lots");
   return logs;
+}
+
+/** The lots on which a facility has its lien. Other liens do not count, because a stranger can give itself one. */
+export async function financedAmong({ contracts }: ListedChain, lotIds: readonly bigint[]): Promise<bigint[]> {
+  const areFinanced = await readInPages(lotIds, async (lotId) => {
+    const holder = await contracts.registry.lienHolder(lotId);
+    return holder !== ZeroAddress && (await contracts.facilities.isFacility(holder));
+  });
+  return lotIds.filter((_, place) => areFinanced[place]);
 }
 
 /** Whether the registry knows no list, evidence, lien or operator of a lot that its events lack. */
@@ -65,9 +79,9 @@ async function isWhole(
     registry.lot(lotId, at),
     registry.isRetired(lotId, at),
     registry.lienHolder(lotId, at),
-    ...listings.slice(0, -1).map(lacksBinding),
     ...DEVICE_LEVELS.map(lacksLevel),
   ]);
+  if (holder !== ZeroAddress) lacks.push((await readInPages(listings.slice(0, -1), lacksBinding)).includes(true));
   const isPledged = events.findLast(({ name }) => name.startsWith("Lien"))?.name === "LienTaken";
   return (
     lot.identityRoot === last.root &&

@@ -8,7 +8,7 @@ import { idsUpTo, readInPages } from "../../protocol/pages.ts";
 import { hintedLogs } from "../../protocol/searches.ts";
 import { chainTimeAt } from "../action.ts";
 import { topicOfIds } from "../ids.ts";
-import { DEVICE_LEVELS, lotIdIn, readHistories } from "./histories.ts";
+import { DEVICE_LEVELS, financedAmong, lotIdIn, readHistories } from "./histories.ts";
 import { decodeListingEvents, registryFilter, type ListedChain } from "./lists.ts";
 
 // Finds the lots with which an operator's GPUs must be compared. A live lot that was never swapped has one list, which
@@ -26,7 +26,7 @@ export interface Survey {
   listingsWith(plainLots: readonly PlainLot[]): Promise<Listing[]>;
 }
 
-/** A lot counts if it ever had evidence, or if one of these says so. */
+/** A lot counts if it ever had evidence, if a facility has lent on it, or if one of these says so. */
 interface Scope {
   /** The lot that is compared. The listings then have its history, and those of the lots retired within 30 days. */
   readonly lotId?: bigint;
@@ -43,6 +43,7 @@ export async function surveyLots(chain: ListedChain, { lotId: ownId, registrant 
     (await Promise.all(DEVICE_LEVELS.map((level) => registry.levelExpiresAt(lotId, level)))).some(Boolean),
   );
   const bareIds = new Set(lotIds.filter((lotId, place) => !haveEvidence[place] && !historyIds.has(lotId)));
+  for (const lotId of await financedAmong(chain, [...bareIds])) bareIds.delete(lotId);
   const revocations = await readRevocations(chain, bareIds);
   for (const log of revocations) bareIds.delete(lotIdIn(log));
 

@@ -1,3 +1,4 @@
+import type { Hex } from "../../protocol/bytes.ts";
 import { identified, identityRootOf, type NamedDevice } from "../../protocol/telemetry/identityTree.ts";
 import type { BoardsOf } from "../action.ts";
 import type { Text } from "../figures.ts";
@@ -8,7 +9,11 @@ import { DUPLICATE_WORDS } from "./words.ts";
 // A source could leave a GPU out of a list, so a list counts only if it gives its root.
 
 export async function givesRoot(boards: readonly NamedDevice[], root: string, hostKeys: HostKeys): Promise<boolean> {
-  const devices = identified(boards, await hostKeys.hashesOf(boards));
+  return hasRoot(boards, root, await hostKeys.hashesOf(boards));
+}
+
+function hasRoot(boards: readonly NamedDevice[], root: string, keyHashes: ReadonlyMap<bigint, Hex>): boolean {
+  const devices = identified(boards, keyHashes);
   return devices !== undefined && identityRootOf(devices) === root;
 }
 
@@ -25,7 +30,9 @@ export async function withVerifiedLists<Chain extends ListedChain>(
   const boardsOf: BoardsOf = async (root) => {
     let accepted: readonly NamedDevice[] | undefined;
     const accepts = async (boards: readonly NamedDevice[]) => {
-      if (await givesRoot(boards, root, hostKeys).catch(() => (lacksKeys = true))) accepted = boards;
+      const keyHashes = await hostKeys.hashesOf(boards).catch(() => undefined);
+      lacksKeys ||= keyHashes === undefined;
+      if (keyHashes === undefined || hasRoot(boards, root, keyHashes)) accepted = boards;
       return accepted === boards;
     };
     const found = await chain.boardsOf?.(root, accepts);

@@ -188,6 +188,14 @@ describe("A portal's hints about lots and hosts", function () {
     expect((await asking(portal, CHECKS.intake)).result).to.match(/^Operator_BoardBound/);
   });
 
+  it("cannot hide the revoked evidence of a lot on which a facility has lent", async () => {
+    await play("attest 1, pledge 1, revoke 1, age");
+    const facilities = { isFacility: (holder: string) => Promise.resolve(holder === w.cast.equity.address) };
+    const intake = ({ contracts, ...context }: ActionContext) =>
+      CHECKS.intake({ ...context, contracts: { ...contracts, facilities: facilities as never } });
+    expect((await asking(hiding("Attested", "AttestationVoided"), intake)).result).to.match(/^Operator_BoardBound/);
+  });
+
   for (const [history, expected] of [
     ["age, attest 1", "Operator_BoardBound"],
     ["attest 1, age, revoke 1", "Operator_BoardBound"],
