@@ -29,6 +29,8 @@ const BLOCK_PLACES: Partial<Record<string, number>> = {
 export function walletNode(node: Eip1193Provider, habits: NodeHabits = {}) {
   const { blockMs = 20_000, searchCount = 500, emptyCount = 0 } = habits;
   let known: { number: number; atMs: number; told?: Promise<unknown> } = { number: 0, atMs: -Infinity };
+  /** The last blocks of the searched ranges. Their headers are asked for too, and such a block can be an empty one. */
+  const rangeEnds = new Set<unknown>();
   const look = async () => {
     const number = Number(await node.request({ method: "eth_blockNumber" }));
     known = { number: Math.max(number, known.number), atMs: Date.now() };
@@ -46,13 +48,15 @@ export function walletNode(node: Eip1193Provider, habits: NodeHabits = {}) {
     }
     if (method === "eth_getLogs") {
       const [{ fromBlock = "latest", toBlock = "latest", blockHash }] = params as [Partial<Record<string, string>>];
+      rangeEnds.add(toBlock);
       const newest = Number(await node.request({ method: "eth_blockNumber" }));
       const [from, to] = [fromBlock, toBlock].map((block) => (block === "latest" ? newest : Number(block) || 0));
       if (blockHash === undefined && to! - from! >= searchCount)
         throw new RpcError(-32_602, `range ${to! - from!} exceeds limit of ${searchCount}`);
     }
     const place = BLOCK_PLACES[method];
-    const isEmpty = place !== undefined && emptyCount > 0 && Number(params[place]) > known.number + AHEAD_COUNT;
+    const realCount = known.number + (rangeEnds.has(params[0]) ? 0 : AHEAD_COUNT);
+    const isEmpty = place !== undefined && emptyCount > 0 && Number(params[place]) > realCount;
     if (place !== undefined && (isEmpty || (params[place] ?? "latest") === "latest")) {
       const kept = await head();
       return await node.request({ method, params: params.toSpliced(place, 1, kept) }).catch(async (error: unknown) => {
