@@ -39,7 +39,9 @@ export function buildOf(version: string): string {
     const input = execFileSync("git", ["archive", hash], { cwd: ROOT, maxBuffer: Infinity });
     makeWhole(build, (fresh) => execFileSync("tar", ["-xf", "-", "-C", fresh], { input }));
   }
-  execFileSync(process.execPath, ["scripts/setup.mjs"], { cwd: build, stdio: ["ignore", "ignore", "inherit"] });
+  // Under Hardhat's test runner, these variables name this checkout's configuration, which the other Hardhat refuses.
+  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("HARDHAT_")));
+  execFileSync(process.execPath, ["scripts/setup.mjs"], { cwd: build, env, stdio: ["ignore", "ignore", "inherit"] });
   return build;
 }
 
