@@ -15,13 +15,16 @@ import { ETHER, GPU_COUNT, PATIENT, type Firm, type Pilot } from "./network.ts";
 /** Version 0.7.0, the last one without cards. */
 const OLDER = "00c3d268";
 
+/** Its first build blocks this process, and thus the parties' nodes, for minutes. */
+export const buildOlder = () => buildOf(OLDER);
+
 export const lastFirms = ({ platform, newFirm, firmB, firmC }: Pilot) => [platform, newFirm, firmB, firmC];
 
 /** Runs a firm's oracle as 0.7.0, which has the folder's settings in its environment. */
 async function startOlder(firm: Firm, peers: readonly Firm[]): Promise<void> {
   const { all, oracle } = JSON.parse(firm.read("oracle/settings.json")) as Record<string, Record<string, string>>;
   const bySigner = peers.toSorted((a, b) => (BigInt(a.card().reportAddress) < BigInt(b.card().reportAddress) ? -1 : 1));
-  const program = join(buildOf(OLDER), "packages/rackbond/program.ts");
+  const program = join(buildOlder(), "packages/rackbond/program.ts");
   const RACKBOND_PEERS = bySigner.map(({ peerUrl }) => peerUrl).join();
   const variables = { ...all, ...oracle, RACKBOND_PRIVATE_PEERS: undefined, RACKBOND_PEERS };
   await firm.serve("older", `env -C oracle '${process.execPath}' '${program}' oracle`, variables);

@@ -25,6 +25,7 @@ describe("a pilot of separate firms, as its guide says", function () {
   let isDone = false;
 
   before(async () => {
+    changes.buildOlder();
     folder = mkdtempSync(join(tmpdir(), "rackbond-pilot-"));
     chmodSync(folder, 0o755); // under root, PostgreSQL runs as another user
     pilot = await openPilot(folder, [join(modules(), ".bin"), PATH].join(delimiter), closing);
