@@ -101,6 +101,8 @@ export interface LogReader {
   header(tag: string): Promise<RpcHeader>;
   /** Notes the newest block, if another request happened to return it. */
   see(newest: RpcHeader): void;
+  /** The same for its number alone. */
+  seeNumber(newest: string): void;
   /** The header of a block that a node did not have. Other nodes are asked if the block is not newer than the newest. */
   headerAgain(number: string): Promise<RpcHeader | null>;
 }
@@ -142,6 +144,7 @@ const SLOW_MS = 5_000;
 export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }: LogOptions): LogReader {
   const size = openRangeSize();
   let newest: { readonly header: RpcHeader; readonly seenMs: number } | undefined;
+  let newestNumber = -1;
   let blockSec: number | undefined;
   /** The headers of new blocks that earlier searches have read, by their number. */
   const seen = new Map<bigint, RpcHeader>();
@@ -419,6 +422,7 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
 
   return {
     see,
+    seeNumber: (number) => void (newestNumber = Number(number)),
     readAt,
     header: (tag) => (tag === "latest" ? newestHeader(true) : headerOf(tag)),
     async *scan(filter, from, to) {
@@ -427,7 +431,7 @@ export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }
       yield* eachOf(filter, from, to, true);
     },
     async headerAgain(number) {
-      if (newest === undefined || BigInt(number) > BigInt(newest.header.number)) return null;
+      if (Number(number) > Math.max(newestNumber, Number(newest?.header.number ?? -1))) return null;
       try {
         return await headerOf(number);
       } catch (error) {

@@ -30,7 +30,7 @@ const FIRST_PAUSE_MS = 50;
 const LAST_PAUSE_MS = 500;
 
 /** The place of the block among the parameters of the methods that read state. */
-const BLOCK_PLACES: Readonly<Record<string, number>> = {
+export const BLOCK_PLACES: Readonly<Record<string, number>> = {
   eth_call: 1,
   eth_estimateGas: 1,
   eth_getBalance: 1,

@@ -59,10 +59,36 @@ describe("a sender behind an address with a late node", () => {
     );
   /** The next requests reach a node without the newest block. */
   const beLate = (count: number) => (node.rules.lateCount = () => (count-- > 0 ? 1 : 0));
+  /** The next requests reach a node that lacks whichever block they name. */
+  const lackBlock = (count: number) =>
+    (node.rules.answer = ({ method }) =>
+      count-- <= 0 ? undefined : method === "eth_getBlockByNumber" ? { result: null } : saying("header not found"));
   const lastParams = () => node.calls.at(-1)!.params;
   const sentNonces = () => chain.blocks.flatMap(({ transactions }) => transactions.map(({ nonce }) => nonce));
 
   describe("reads", () => {
+    it("any state at a block that another node has named, and that block itself, although it has sent nothing", async () => {
+      const head = toQuantity(await provider.getBlockNumber());
+      const reads: [string, unknown[]][] = [
+        ["eth_getCode", [ZeroAddress, head]],
+        ["eth_getBalance", [ZeroAddress, head]],
+        ["eth_getTransactionCount", [ZeroAddress, head]],
+        ["eth_getBlockByNumber", [head, false]],
+      ];
+      for (const [method, params] of reads) {
+        lackBlock(1);
+        expect(await provider.send(method, params), method).not.to.equal(null);
+        expect(node.calls.slice(-2).map((call) => call.method)).to.deep.equal([method, method]);
+      }
+    });
+
+    it("for longer than a service does, if it is a command", async () => {
+      const command = await connectChain(node.url, chain.chainId, { outageMs: 30_000 });
+      closing.add(() => command.destroy());
+      lackBlock(4);
+      expect(await command.getCode(ZeroAddress, 20)).to.equal("0x");
+    });
+
     it("state at its own block, and asks again while a node lacks that", async () => {
       await senderWith().send(CALL);
       const reads: [string, unknown[], unknown[]][] = [
