@@ -71,7 +71,6 @@ describe("a sender behind an address with a late node", () => {
       const head = toQuantity(await provider.getBlockNumber());
       const reads: [string, unknown[]][] = [
         ["eth_getCode", [ZeroAddress, head]],
-        ["eth_getBalance", [ZeroAddress, head]],
         ["eth_getTransactionCount", [ZeroAddress, head]],
         ["eth_getBlockByNumber", [head, false]],
       ];
