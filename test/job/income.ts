@@ -209,10 +209,9 @@ describe("the income of a facility", function () {
       };
       const answerTo = async (body: string) => {
         const headers = { "content-type": "application/json" };
-        const answer = (await (await fetch(s.rpcUrl, { method: "POST", headers, body })).json()) as {
-          result: RpcLog[];
-        };
-        if (body.includes("fromBlock")) falsify(answer.result);
+        const answer: unknown = await (await fetch(s.rpcUrl, { method: "POST", headers, body })).json();
+        // A search comes first in its batch.
+        if (body.includes("fromBlock")) falsify(([answer].flat()[0] as { result: RpcLog[] }).result);
         return JSON.stringify(answer);
       };
       const node = createServer((request, response) => {
