@@ -58,6 +58,7 @@ describe("Finding: a KYC provider or the freezer chooses who may bid", function 
     const [holder, provider] = [w.alice.address, w.lessee.address];
     const card = { holder, provider, country: "0x5553", category: 1, issuedAt: nowAt, expiresAt: nowAt + 30 };
     const domain = { ...(await domainOf(w.leases)), name: "Rackbond Gate", verifyingContract: w.addresses.gate };
+    await w.time.setNextBlockTimestamp(nowAt + 1); // the chain's clock would add the time that earlier tests took
     await w.gate.present(card, await w.lessee.signTypedData(domain, CREDENTIAL, card));
     await w.time.increase(30);
     const end = await sale(2);
