@@ -5,14 +5,14 @@ import { buffer } from "node:stream/consumers";
 import { expect } from "chai";
 import { MaxUint256, Wallet, id, parseEther, toQuantity } from "ethers";
 
-import { CATALOGUE } from "../../../../server/actions/catalogue.ts";
-import { AUTHORITY_ROLES } from "../../../../server/protocol/roles.ts";
-import { GasSigner } from "../../../../server/keys/gasSigner.ts";
-import type { LeaseDraft } from "../../../../server/protocol/leasing/drafts.ts";
-import { runShell } from "../../../worlds/commands.ts";
-import { FREE, MODEL, startMarket, type MarketStage } from "../../../worlds/market.ts";
-import { serve } from "../../agent/places.ts";
-import { serveChain, type Served } from "../../compute/served.ts";
+import { CATALOGUE } from "../../../server/actions/catalogue.ts";
+import { AUTHORITY_ROLES } from "../../../server/protocol/roles.ts";
+import { GasSigner } from "../../../server/keys/gasSigner.ts";
+import type { LeaseDraft } from "../../../server/protocol/leasing/drafts.ts";
+import { runShell } from "../../worlds/commands.ts";
+import { FREE, MODEL, startMarket, type MarketStage } from "../../worlds/market.ts";
+import { serve } from "../agent/places.ts";
+import { serveChain, type Served } from "../compute/served.ts";
 
 // Each command runs once with a true portal, and then once for each field of each answer that it has read. It must sign
 // the same, or nothing. The signature is never given, so every run finds the same chain.
