@@ -20,6 +20,14 @@ export interface Batch {
   readonly description?: string;
 }
 
+/** The last line of a batch's description. The checks of its plan are no part of its calls. */
+export function checkedText(blockNumber: number) {
+  return {
+    en: `Checked at block ${blockNumber}, and not again when it is executed. Before the last signature, repeat the command with --dry-run, or the preview in the portal.`,
+    ja: `ブロック${blockNumber}の時点で確認した内容です。実行時には再確認されません。最後の署名の前に、ポータルでもう一度プレビューしてください。`,
+  };
+}
+
 /** A file for the Transaction Builder. A custodian takes the same `transactions`, one after the other. */
 export function batchText({ chainId, from, calls, name = "Rackbond", description }: Batch): string {
   const batch = {

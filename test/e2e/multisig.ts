@@ -128,7 +128,11 @@ describe("story of an investor with a Safe", function () {
     await fund(10_000n * UNIT);
     await subscribe();
     const batch = await saveBatch();
-    const { calls } = jsonIn(await download(dialog(), "Calls for a custodian")) as { calls: Call[] };
+    const file = await download(dialog(), "Calls for a custodian");
+    const { calls, description } = jsonIn(file) as { calls: Call[]; description: string };
+    expect(description)
+      .to.contain("10,000.00")
+      .and.match(/Checked at block \d+/);
     expect(calls.map(({ to }) => to)).to.deep.equal([coin().target, stage.raising]);
     await check();
     await newest().getByText("No execution was found yet").waitFor();

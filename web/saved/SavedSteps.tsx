@@ -1,6 +1,6 @@
 import { Alert, Button, Group, Stack, Text, Textarea } from "@mantine/core";
 import { useState } from "react";
-import { batchText } from "../../server/protocol/safe.ts";
+import { batchText, checkedText } from "../../server/protocol/safe.ts";
 import { Failure } from "../action/Failure.tsx";
 import { useLabels } from "../action/labels.ts";
 import { portalApi } from "../action/portalApi.ts";
@@ -127,14 +127,15 @@ function CallFiles({ action, step: { calls } }: { action: SavedAction; step: Def
   const say = useLabels();
   const from = useWallet().account!;
   const { chainId } = useAnswer("/v1/deployment").data!;
-  const [name, description] = [`Rackbond: ${say(action.title)}`, action.summary.map(say).join("\n")];
+  const name = `Rackbond: ${say(action.title)}`;
+  const description = [...action.summary, checkedText(action.savedBlock)].map(say).join("\n");
   const plain = calls.map(({ to, data, label }) => ({ to, value: "0", data, label: englishOf(label) }));
   return (
     <>
       <Hint>{words.executeHint}</Hint>
       <Group gap="xs">
         <FileButton action={action} kind="batch" text={() => batchText({ chainId, from, calls, name, description })} />
-        <FileButton action={action} kind="calls" text={() => jsonText({ chainId, from, calls: plain })} />
+        <FileButton action={action} kind="calls" text={() => jsonText({ chainId, from, description, calls: plain })} />
       </Group>
     </>
   );

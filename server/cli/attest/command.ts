@@ -131,9 +131,8 @@ async function attest(command: Command, chain: LotChain | undefined, rootFingerp
     }
   }
 
-  process.stderr.write(
-    plainLines(vouching === undefined ? [`Warning: ${REGISTRATION_UNKNOWN}`] : planLines({ ...vouching, steps: [] })),
-  );
+  const notes = vouching === undefined ? [`Warning: ${REGISTRATION_UNKNOWN}`] : planLines({ ...vouching, steps: [] });
+  process.stderr.write(plainLines(notes));
   const isSendingOnce = chain?.hasKey === true && !options.dryRun && options.every === undefined;
   if (isSendingOnce && lacksList && isAtTerminal()) await demandConsent();
 
@@ -172,7 +171,7 @@ async function attest(command: Command, chain: LotChain | undefined, rootFingerp
     const en = `Attest ${devices.length} GPUs of lot ${lotId} until ${utcText(String(expiresAt))}, with the evidence in ${file}`;
     const steps = [{ label: { en, ja: en }, to: await chain!.contracts.registry.getAddress(), data }];
     const place = { as: options.as, deployment: options.deployment!, rpc: options.rpcUrl! };
-    await runSaving({ ...options, ...place }, command, { steps, effects: [], preview: result });
+    await runSaving({ ...options, ...place }, command, { steps, effects: [], preview: result }, { notes });
     return;
   }
   process.stdout.write(`${options.json ? jsonText(result) : summary}\n`);

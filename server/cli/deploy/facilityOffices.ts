@@ -77,7 +77,8 @@ export async function handOut(governance: Governance, stateFile: string, turns: 
   return await inTurn(turns, async ({ holder: from, to, data }) => {
     const safeFile = join(folder, `${from}.json`);
     mkdirSync(folder, { recursive: true });
-    writeSafeFile(safeFile, governance.deployment.chainId, from, { to, data });
-    return { from, safeFile, calls: await describeActs(governance, from, { to, data }), to, data };
+    const calls = await describeActs(governance, from, { to, data });
+    await writeSafeFile(safeFile, governance, from, { to, data }, { calls });
+    return { from, safeFile, calls, to, data };
   });
 }

@@ -185,7 +185,7 @@ export async function review(
   from: string,
   { to, data }: OfficeCall,
   isRehearsed: boolean,
-  options: ListSources & { readonly isSending?: boolean } = {},
+  options: ListSources & { readonly isSending?: boolean; readonly onWarning?: (warning: string) => void } = {},
 ) {
   const gasUnits = await simulate(governance, from, { to, data });
   const rehearsal = isRehearsed ? await rehearse(governance, from, { to, data }) : undefined;
@@ -207,7 +207,10 @@ export async function review(
     warnings.push(...(await unfrozenWarnings(governance, act)).map(({ en }) => en));
   for (const act of acts.filter(({ verb }) => verb === "call"))
     warnings.push(...(await vaultPurchaseWarnings(governance, act)).map(({ en }) => en));
-  for (const warning of warnings) process.stderr.write(`Warning: ${warning}\n`);
+  for (const warning of warnings) {
+    process.stderr.write(`Warning: ${warning}\n`);
+    options.onWarning?.(warning);
+  }
   if (options.isSending === true && shared.flat().length > 0 && isAtTerminal()) await demandConsent();
   return {
     calls: await describeActs(governance, from, { to, data }),

@@ -9,8 +9,9 @@ import { replaceFileSync } from "../../base/disk.ts";
 import { Failure } from "../../base/failure.ts";
 import { unreadableText } from "../../base/unreadable.ts";
 import { readJsonFile } from "../../base/jsonFile.ts";
-import { batchText, type Batch } from "../../protocol/safe.ts";
-import type { OfficeCall } from "./authority.ts";
+import { batchText, checkedText, type Batch } from "../../protocol/safe.ts";
+import type { Governance, OfficeCall } from "./authority.ts";
+import { outlined } from "./outline.ts";
 
 // Reads and writes the files of Safe's Transaction Builder.
 
@@ -25,19 +26,36 @@ const TransactionSchema = Type.Object({
 const validator = Compile(
   Type.Object({
     chainId: Type.String({ pattern: "^[0-9]+$" }),
-    meta: Type.Object({ createdFromSafeAddress: Address, description: Type.Optional(Type.String()) }),
+    meta: Type.Object({
+      createdFromSafeAddress: Address,
+      name: Type.Optional(Type.Unknown()),
+      description: Type.Optional(Type.String()),
+    }),
     transactions: Type.Array(TransactionSchema, { minItems: 1 }),
   }),
 );
 
-export function writeSafeFile(file: string, chainId: number, from: string, { to, data }: OfficeCall): void {
-  replaceFileSync(resolve(file), batchText({ chainId, from, calls: [{ to, data }] }), 0o644);
+/** The batches of other commands are named after their verbs. */
+const OFFICE_BATCH = "Rackbond";
+
+/** `shown` is what the command says of the transaction, which the file carries to its signers. */
+export async function writeSafeFile(
+  file: string,
+  { deployment: { chainId }, provider }: Governance,
+  from: string,
+  { to, data }: OfficeCall,
+  shown: object,
+): Promise<void> {
+  const description = [...outlined(shown).lines!, checkedText(await provider.getBlockNumber()).en].join("\n");
+  const text = batchText({ chainId, from, calls: [{ to, data }], name: OFFICE_BATCH, description });
+  replaceFileSync(resolve(file), text, 0o644);
 }
 
 /** Only an office's own earlier transaction may be replaced: the deployment file can be in the same folder. */
 export function demandReplaceable(file: string, chainId: number): void {
   if (!existsSync(file)) return;
-  if (readSafeFile(file, chainId).description !== undefined)
+  const { name, description } = readSafeFile(file, chainId);
+  if (description !== undefined && name !== OFFICE_BATCH)
     throw new Failure("Config_SafeFile", `${file} has the batch of another command; name a new file`);
 }
 
@@ -66,6 +84,7 @@ export function readBatchFile(file: string, chainId: number): Batch {
     from: getAddress(json.meta.createdFromSafeAddress.toLowerCase()),
     chainId,
     calls: json.transactions.map(({ to, data }) => ({ to: getAddress(to.toLowerCase()), data: data.toLowerCase() })),
+    ...(typeof json.meta.name === "string" && { name: json.meta.name }),
     ...(json.meta.description && { description: json.meta.description }),
   };
 }

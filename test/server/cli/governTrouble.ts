@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { id, type Wallet } from "ethers";
+import { readBatchFile } from "../../../server/cli/govern/safeFile.ts";
 import { ROLES, type Office } from "../../../server/deploy/governance.ts";
 import { EVIDENCE_HAIRCUT_BPS, RECEIVABLES_HAIRCUT_BPS, SPREAD_BPS } from "../../../server/deploy/parameters.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
@@ -115,6 +116,11 @@ describe("governing a deal in trouble", function () {
       const { code, said } = await prepare(call.startsWith("rate") ? "RATER" : "RISK", `propose valuation.${call}`);
       expect(code, said).to.equal(0);
       expect(said.includes("`rackbond govern call vault.suspend` first"), call).to.equal(isAsked);
+      const { description } = readBatchFile(join(world.folder, "safe.json"), world.deployment.chainId);
+      expect(description)
+        .to.contain("action: propose")
+        .and.match(/Checked at block \d+/);
+      expect(description!.includes("vault.suspend` first"), call).to.equal(isAsked);
       expect(said.includes("not to end the doubt"), call).to.equal(call === rating(0, 1));
     }
   });

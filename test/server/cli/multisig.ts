@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, globSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect } from "chai";
@@ -6,6 +6,7 @@ import type { Command } from "commander";
 import { concat, id, type BaseWallet, type TypedDataDomain, type TypedDataField } from "ethers";
 
 import type { Call } from "../../../server/actions/action.ts";
+import { readBatchFile } from "../../../server/cli/govern/safeFile.ts";
 import { program as commands } from "../../../server/cli/program.ts";
 import type { Program } from "../../../server/local.ts";
 import { contractsAt, send, type Contracts } from "../../../server/protocol/contracts.ts";
@@ -141,6 +142,14 @@ describe("commands for accounts without a key", function () {
     const terms = `--site ${events[0]!.args["siteId"]!} --model MODEL --cost 60000 --commissioned 2025-12-01`;
     const { json, receipts } = await act(spv, `operator register --devices devices.csv ${terms}`);
     expect([json["lotId"], receipts.length]).to.deep.equal([String(LOT_ID), 2]);
+    const described = globSync("batch-*.json", { cwd: world.folder }).map(
+      (file) => readBatchFile(join(world.folder, file), world.deployment.chainId).description,
+    );
+    expect(described).to.have.length(2);
+    for (const text of described)
+      expect(text)
+        .to.contain("60,000.00")
+        .and.match(/Checked at block \d+/);
     const oracles = `--oracles ${program.apiUrl} --allow-private`;
     const replaced = await act(
       spv,

@@ -9,8 +9,8 @@ import type { ActionContext, Call } from "../../../server/actions/action.ts";
 import { planInventory } from "../../../server/actions/auditor/inventory.ts";
 import { demandReportRoom, inventoriedBy } from "../../../server/actions/auditor/reportRoom.ts";
 import { unitOf } from "../../../server/actions/stablecoin/wallet.ts";
-import { writeSafeFile } from "../../../server/cli/govern/safeFile.ts";
 import { INTERFACES, contractsAt } from "../../../server/protocol/contracts.ts";
+import { batchText } from "../../../server/protocol/safe.ts";
 import { RETIRED_SEC } from "../../../server/protocol/telemetry/lotList.ts";
 import { castOf } from "../../../world/cast.ts";
 import { startCopy, type OwnSite, type Site } from "../../worlds/chain.ts";
@@ -124,7 +124,10 @@ describe("Attesting on a public network with 249 attested lots of 353", () => {
       to: context.deployment.addresses.authority,
       data: authority.encodeFunctionData("multicall", [parts]),
     };
-    writeSafeFile(join(site.folder, "both.json"), CHAIN_ID, auditor.address, both);
+    writeFileSync(
+      join(site.folder, "both.json"),
+      batchText({ chainId: CHAIN_ID, from: auditor.address, calls: [both] }),
+    );
     await expectRefused("govern", "send", "both.json");
     const call = (verb: string, lot: string) => [
       "govern",
