@@ -1,3 +1,6 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+
 import { expect } from "chai";
 import { Wallet, id } from "ethers";
 
@@ -5,6 +8,7 @@ import { freePort } from "../../../server/base/freePort.ts";
 import type { CheckLine } from "../../../server/cli/checkLines.ts";
 import { readNetwork } from "../../../server/cli/deploy/status/network.ts";
 import { askOracle } from "../../../server/cli/deploy/status/oracles.ts";
+import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { openCheckedNetwork, type CheckedNetwork } from "../../worlds/checkedNetwork.ts";
 import { runHere } from "../../worlds/commands.ts";
 import { startDeployed } from "../../worlds/deployed.ts";
@@ -183,6 +187,51 @@ describe("rackbond deploy status", () => {
     const { out } = await run(hostile.url).finally(() => hostile.close());
     expect(out.replaceAll("\n", "")).to.not.match(/\p{C}/u);
     expect([out.trimEnd().split("\n").length, out.length < 1_500]).to.deep.equal([8, true]);
+  });
+
+  describe("with a deployment file", () => {
+    const other = new Wallet(id("other")).address;
+    const vault = { code: "JPY", address: other, asset: other, assetDecimalCount: 18, startBlock: 1 };
+    const compare = async (inFile: Partial<Deployment>, atPortal: Partial<Deployment>) => {
+      writeFileSync(join(world.folder, "own.json"), JSON.stringify({ ...world.deployment, ...inFile }));
+      const api = await network.openPortal({ deployment: () => ({ ...world.deployment, ...atPortal }) });
+      const { failed, starting } = await check(api, "--deployment", "own.json");
+      return { failed, warned: starting("warn Portal") };
+    };
+
+    it("fails if the portal names another address for a contract or a vault", async () => {
+      const { addresses } = world.deployment;
+      const { failed } = await compare(
+        { vaults: [{ ...vault, address: addresses.asset }] },
+        { addresses: { ...addresses, asset: other, exchange: other, faults: other }, vaults: [vault] },
+      );
+      expectLines(failed, /^fail Portal it gives its users other addresses than the file/);
+      for (const name of ["contract asset", "contract exchange", "contract faults", "vault in JPY"])
+        expect(failed[0]).to.contain(name);
+    });
+
+    it("only warns that the file is older than `deploy feed`, `deploy faults`, a vault and a facility", async () => {
+      const { lotFeed: _, ...addresses } = world.deployment.addresses;
+      const { failed, warned } = await compare(
+        { addresses: { ...addresses, faults: other } },
+        {
+          replacedFaults: [{ address: other, untilBlock: 1 }],
+          vaults: [vault],
+          facilities: [{ address: other, classTokens: [], prices: [], markets: [] }],
+        },
+      );
+      expect(failed).to.deep.equal([]);
+      expectLines(warned, /the platform's newest file/);
+      for (const name of ["lotFeed (only the portal has it)", "contract faults", "vault in JPY", other.toLowerCase()])
+        expect(warned[0]).to.contain(name);
+    });
+
+    it("warns of another id, and says nothing of the order and the case of addresses", async () => {
+      const lower = Object.entries(world.deployment.addresses).map(([name, one]) => [name, one.toLowerCase()]);
+      const addresses = Object.fromEntries(lower.reverse()) as Deployment["addresses"];
+      const { failed, warned } = await compare({ addresses }, { id: "0".repeat(36) });
+      expectLines([...failed, ...warned], /^warn Portal its deployment differs from the file in the id\. /);
+    });
   });
 
   it("does not follow a card into a private network unless that is allowed", async () => {

@@ -1,0 +1,49 @@
+import type { Deployment } from "../../../protocol/deployment.ts";
+import type { Finding } from "../../checkLines.ts";
+import { findDifferences, type Difference } from "../../deploymentDifferences.ts";
+import { isSameAddress } from "./network.ts";
+
+const SHOWN_COUNT = 8;
+const NOUNS = { contracts: "the contract", facilities: "the facility", markets: "the market", vaults: "the vault in" };
+
+/**
+ * How the portal's deployment differs from the file. A file is not renewed for each addition, so only a contract that
+ * both name differently is a fault.
+ */
+export function differenceFindings(own: Deployment, served: Deployment): Finding[] {
+  const isFault = ({ part, name, onlyIn }: Difference) =>
+    onlyIn === undefined &&
+    (part === "vaults" || part === "contracts") &&
+    !(name === "faults" && (hasReplacedFaults(served, own) || hasReplacedFaults(own, served)));
+  const all = findDifferences(own, served);
+  const [faults, rest] = [all.filter(isFault), all.filter((one) => !isFault(one))];
+  const others = [...(own.id === served.id ? [] : ["the id"]), ...rest.map(describeDifference)];
+  const findings: Finding[] = [];
+  if (faults.length > 0)
+    findings.push({
+      state: "fail",
+      text: `it gives its users other addresses than the file for ${shorten(faults.map(describeDifference))}`,
+      remedy: "The platform checks at once which is right, and gives the API that deployment file",
+    });
+  if (others.length > 0)
+    findings.push({
+      state: "warn",
+      text: `its deployment differs from the file in ${shorten(others)}`,
+      remedy: "Give --deployment the platform's newest file. If this stays, the platform checks the API's file",
+    });
+  return findings;
+}
+
+/** Whether `newer` is `older` after `deploy faults`. That contract gets no user's money. */
+function hasReplacedFaults(newer: Deployment, older: Deployment): boolean {
+  return newer.replacedFaults?.some(({ address }) => isSameAddress(address, older.addresses.faults)) ?? false;
+}
+
+function describeDifference({ part, name, onlyIn }: Difference): string {
+  return `${NOUNS[part]} ${name}${onlyIn === undefined ? "" : ` (only the ${onlyIn} has it)`}`;
+}
+
+function shorten(texts: readonly string[]): string {
+  const more = texts.length > SHOWN_COUNT ? ` and ${texts.length - SHOWN_COUNT} more` : "";
+  return `${texts.slice(0, SHOWN_COUNT).join(", ")}${more}`;
+}
