@@ -18,10 +18,11 @@ import { hoursText, lackedHours } from "../../store/archive/checking.ts";
 import { copyArchive } from "../../store/archive/copying.ts";
 import { forgetHours } from "../../store/archive/ledger.ts";
 import { copyFiles, hasBackup, restoreRows, saveRows } from "../../store/backup.ts";
+import type { Db } from "../../store/db.ts";
 import { filesIn } from "../../store/files.ts";
 import { runningPostgres } from "../../store/postgres.ts";
 import { markOf } from "../../store/queries.ts";
-import { openStore, urlOfEmbedded, type Store } from "../../store/store.ts";
+import { openStore, urlOfEmbedded, type Store, type StoreOptions } from "../../store/store.ts";
 import { printResult } from "../commandContext.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { withFolder } from "../folderOption.ts";
@@ -33,6 +34,8 @@ import { MARK_FILE, deploymentOf, filesFolderOf, storeOf } from "../service.ts";
 const MADE_FILE = `${MARK_FILE}.made`;
 /** An oracle that did not sign a report fetches its set within this time. */
 const FETCHING_SEC = 600n;
+/** PostgreSQL's codes for an unknown table and an unknown column. */
+const NO_TABLE_OR_COLUMN = ["42P01", "42703"];
 
 interface Flags {
   readonly json?: boolean;
@@ -72,14 +75,11 @@ async function save(folder: string, { json = false, allowMissing = false }: Flag
   const config = running === undefined ? given : { ...given, databaseUrl: urlOfEmbedded(running) };
   const { id } = deploymentOf(config);
   const isUpdate = await hasBackup(folder, id);
-  const [rowCount, { hours, needed }] = await withStore(config, async (store) => {
-    if ((await markOf(store.db, "deployment")) !== id)
-      throw new Failure(
-        "Backup_NoData",
-        `the database has nothing of deployment ${id}; set DATABASE_URL or RACKBOND_DATA as the service has them`,
-      );
-    return [await saveRows(store, folder, id), await reportedHours(store, allowMissing)] as const;
-  });
+  const [rowCount, { hours, needed }] = await withStore(
+    config,
+    async (store) => [await saveRows(store, folder, id), await reportedHours(store, allowMissing)] as const,
+    (db) => demandDataOf(db, id),
+  );
   copyMade(config.dataDir, folder);
   const backup = { filesFolder: join(folder, "files") };
   const copying = copyAll(placeOf(config), backup, false);
@@ -112,6 +112,18 @@ async function save(folder: string, { json = false, allowMissing = false }: Flag
   const [fileCount, hourCount] = [await copying, hours.length - lacked.length];
   const eventCount = events.status === "fulfilled" ? events.value : 0;
   printResult({ folder, isUpdate, rowCount, fileCount, hourCount, eventCount }, json);
+}
+
+/** Refuses a database of another deployment or another program, in which a backup must make no table. */
+async function demandDataOf(db: Db, id: string): Promise<void> {
+  const owner = await markOf(db, "deployment").catch((error: unknown) => {
+    if (!NO_TABLE_OR_COLUMN.includes(codeOf(error) ?? "")) throw error;
+  });
+  if (owner !== id)
+    throw new Failure(
+      "Backup_NoData",
+      `the database has nothing of deployment ${id}; set DATABASE_URL or RACKBOND_DATA as the service has them`,
+    );
 }
 
 /** The hours and files that a backup must have, by the reports that the database has read from the chain. */
@@ -174,8 +186,12 @@ async function copyAll(from: ArchivePlace, to: ArchivePlace, isRestore: boolean)
   return (await copyArchive(from, to, { repairs: isRestore })) + (await files);
 }
 
-async function withStore<T>(config: Config, work: (store: Store) => Promise<T>): Promise<T> {
-  const store = await openStore(storeOf(config));
+async function withStore<T>(
+  config: Config,
+  work: (store: Store) => Promise<T>,
+  demandOwn?: StoreOptions["demandOwn"],
+): Promise<T> {
+  const store = await openStore({ ...storeOf(config), demandOwn });
   try {
     return await work(store);
   } finally {
