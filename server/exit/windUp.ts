@@ -1,6 +1,6 @@
 import type { Caller, DueCall } from "../actions/due/call.ts";
 import { keepFacility, keepLease } from "../actions/due/duties.ts";
-import { LEASE_FATES, saleOf } from "../actions/operator/sales.ts";
+import { LEASE_FATES, planBid } from "../actions/operator/sales.ts";
 import { lotsOf } from "../actions/pledged.ts";
 import { Failure } from "../base/failure.ts";
 import { answerOr, answerOrRefusal } from "../protocol/contracts.ts";
@@ -10,7 +10,7 @@ import { hasStake, postedTokens } from "./classes.ts";
 import { invoice } from "./leases.ts";
 import { facilitiesOf, leasesOf, stateOf, type Choice } from "./places.ts";
 import { dateText } from "./reasons.ts";
-import { attemptPaying, callerOf, type Exit } from "./steps.ts";
+import { attemptPlan, callerOf, type Exit } from "./steps.ts";
 import { catchUp, watchedOf } from "./upkeep.ts";
 import { inEachVault, waitingShares } from "./vault.ts";
 
@@ -31,24 +31,21 @@ export async function windUp(exit: Exit, choice: Choice): Promise<void> {
   }
 }
 
+const NOT_FOR_SALE = ["Registry_UnknownLot", "Operator_NotForSale", "Facility_NoAuction"];
+
 /** Buys a lot in its auction, for at most its present price. */
-export async function buyLot(exit: Exit, lotId: bigint, keepsLease = false): Promise<void> {
-  const { registry, facilities } = exit.contracts;
-  const address = await registry.lienHolder(lotId);
-  const facility = exit.contracts.facility(address);
-  const units = (await facilities.isFacility(address)) && (await answerOrRefusal(facility.auctionPriceAssets(lotId)));
-  if (typeof units !== "bigint")
+export async function buyLot(exit: Exit, lotId: bigint, keepLease = false): Promise<void> {
+  // A short balance is left to the step's trial, which notes it as something that has to wait.
+  const bid = await answerOrRefusal(planBid({ ...exit, onShortfall: () => undefined }, { lot: lotId, keepLease }));
+  if (bid instanceof Refusal && NOT_FOR_SALE.includes(bid.code))
     throw new Failure(
       "Exit_NoAuction",
       `lot ${lotId} is not for sale; wind-up starts the auctions that are due; run that first`,
     );
-  const token = await facility.asset();
-  const sale = await answerOrRefusal(saleOf(exit, address, { lotId, maxAssets: units, keepsLease }));
-  if (sale instanceof Refusal) throw new Failure(sale.code, String(sale.facts["en"] ?? sale.message));
-  const { call, fate } = sale;
+  if (bid instanceof Refusal) throw new Failure(bid.code, String(bid.facts["en"] ?? bid.message));
+  const { plan, token, maxAssets, fate } = bid;
   const lease = fate === "None" ? "" : `; its lease ${LEASE_FATES[fate].en}`;
-  const text = `buy lot ${lotId} for at most ${exit.amount(units, token, "up")}${lease}`;
-  await attemptPaying(exit, text, Promise.resolve(call), { token, units });
+  await attemptPlan(exit, `buy lot ${lotId} for at most ${exit.amount(maxAssets, token, "up")}${lease}`, plan);
 }
 
 async function windUpFacility(exit: Exit, address: string): Promise<void> {

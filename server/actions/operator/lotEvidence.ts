@@ -1,0 +1,98 @@
+import { answerOr, answerOrRefusal } from "../../protocol/contracts.ts";
+import { demand } from "../../protocol/refusal.ts";
+import { DAY_SEC } from "../../protocol/units.ts";
+import { chainTimeAt, type ActionContext, type Effect } from "../action.ts";
+import type { Text } from "../figures.ts";
+import { remember, seenUnder } from "../seen.ts";
+import { inCents } from "./amounts.ts";
+
+// What a lot's buyer is shown of its evidence, and what a standing bid is bound to.
+
+const LEVELS = [1, 2, 3, 4];
+/** A bid that has not run for this long has ended. The same limit then begins a new one. */
+const BID_IDLE_SEC = 90n * DAY_SEC;
+
+const WORDS = {
+  evidence: (lotId: bigint) => ({ en: `Evidence class of lot ${lotId}`, ja: `ロット${lotId}の検証レベル` }),
+  book: { en: "Book value", ja: "簿価" },
+  unknown: { en: "unknown", ja: "不明" },
+  frozen: {
+    en: "The lot is frozen, because one of its devices was shown to be in another lot too. Inspect the hardware before you buy.",
+    ja: "デバイスが他のロットにも登録されていることが示されたため、このロットは凍結されています。購入前にハードウェアを確認してください。",
+  },
+  void: {
+    en: "The lot has no attestation: it was revoked, as after a fire, or the devices were swapped or never attested. The book value does not reflect that. Inspect the hardware before you buy.",
+    ja: "このロットには監査人の証明がありません。火災などで取り消されたか、デバイスが交換されたか、未検証です。簿価にはこれが反映されていません。購入前にハードウェアを確認してください。",
+  },
+  expired: {
+    en: "The lot's attestation has expired. Inspect the hardware before you buy.",
+    ja: "このロットの証明は期限切れです。購入前にハードウェアを確認してください。",
+  },
+  firstRun: {
+    en: "This machine knows no earlier run with this limit, so it has not checked whether the lot's evidence became void since you chose it.",
+    ja: "このマシンにはこの上限での実行記録がないため、上限を決めた後にロットの証明が無効になったかどうかは確認していません。",
+  },
+};
+
+export interface LotEvidence {
+  readonly lotId: bigint;
+  readonly evidenceClass: number;
+  /** The class if no attestation had expired. A revocation, a swap, a move and a freeze lower it. */
+  readonly attestedClass: number;
+  readonly isFrozen: boolean;
+  /** In dollars; null if the chain cannot value the lot. */
+  readonly bookAssets: bigint | null;
+}
+
+export async function readEvidence({ contracts }: ActionContext, lotId: bigint): Promise<LotEvidence> {
+  const { registry, valuation } = contracts;
+  const [evidenceClass, isFrozen, attestations, book] = await Promise.all([
+    registry.evidenceClass(lotId),
+    registry.isFrozen(lotId),
+    Promise.all(LEVELS.map((level) => registry.attestations(lotId, level))),
+    answerOrRefusal(answerOr(valuation.bookAssets(lotId), 0n)),
+  ]);
+  const voidIndex = attestations.findIndex(({ expiresAt }) => expiresAt === 0n);
+  return {
+    lotId,
+    evidenceClass: Number(evidenceClass),
+    attestedClass: isFrozen ? 0 : voidIndex < 0 ? LEVELS.length : voidIndex,
+    isFrozen,
+    bookAssets: typeof book === "bigint" && book > 0n ? book : null,
+  };
+}
+
+export function evidenceEffects({ asset }: ActionContext, { lotId, evidenceClass, bookAssets }: LotEvidence): Effect[] {
+  return [
+    { label: WORDS.evidence(lotId), after: String(evidenceClass), tone: evidenceClass === 0 ? "bad" : undefined },
+    { label: WORDS.book, after: bookAssets === null ? WORDS.unknown : inCents(bookAssets, asset) },
+  ];
+}
+
+/** Says why a lot has no evidence. */
+export function evidenceWarnings({ evidenceClass, attestedClass, isFrozen }: LotEvidence): Text[] {
+  if (evidenceClass > 0) return [];
+  return [isFrozen ? WORDS.frozen : attestedClass === 0 ? WORDS.void : WORDS.expired];
+}
+
+/**
+ * A limit is chosen for the lot as the first run with it found it, so this refuses evidence that has become void since.
+ * An expired attestation still counts, or the operator could shut bids out by letting it lapse. Returns a warning if
+ * this is the first run.
+ */
+export async function bindStandingBid(context: ActionContext, evidence: LotEvidence, limit: string): Promise<Text[]> {
+  if (context.memory === undefined) return [];
+  const { lotId, attestedClass, isFrozen } = evidence;
+  const name = `evidence of lot ${lotId} for a bid of ${limit}`;
+  const [first] = await seenUnder(context, name);
+  const firstClass = Number(first?.["class"] ?? attestedClass);
+  // A refused run prolongs the bid too. Otherwise a timer would buy the lot once its first run is forgotten.
+  remember(context, name, { class: String(firstClass) }, Number((await chainTimeAt(context)) + BID_IDLE_SEC));
+  const cause = isFrozen
+    ? "the lot is frozen now, because one of its devices is in another lot too"
+    : `it is attested to class ${attestedClass} now, because an auditor has revoked a level, or the operator has swapped or moved the devices`;
+  demand(attestedClass >= firstClass, "Seen_Changed", {
+    en: `Lot ${lotId} was attested to evidence class ${firstClass} when you first bid ${limit} for it, but ${cause}. Nothing was signed. Ask what has happened to the hardware. If you still want it, choose a limit that you have not used; a cent less is enough.`,
+  });
+  return first === undefined ? [WORDS.firstRun] : [];
+}
