@@ -6,7 +6,7 @@ import { asContractsTake } from "./telemetry/signature.ts";
 import { EFFICIENCY_METRICS, PRICINGS } from "./lease.ts";
 import { areStepsGentle } from "./leasing/rentSteps.ts";
 import type { TypedSigner } from "./order.ts";
-import { structDigest, structOf, typedStruct, type Domain } from "./typed.ts";
+import { structDigest, structHash, structOf, typedStruct, type Domain } from "./typed.ts";
 import { BPS, DAY_SEC } from "./units.ts";
 
 // The terms of a lease that is not open yet: the form that the contract takes, the lessee's signature, and the errors
@@ -84,6 +84,16 @@ export function countryBytes(code: string): Hex {
 export function termsDigest(domain: Domain, terms: LeaseTermsJson): Hex {
   const { struct, value } = signedOf(contractTerms(terms), terms.rentSteps);
   return structDigest(struct, domain, value);
+}
+
+/** The key under which `Leases.leaseByTerms` says whether terms were opened or voided. It leaves out the steps. */
+export function hashTerms(terms: LeaseTermsJson): Hex {
+  return structHash(TERMS, contractTerms(terms));
+}
+
+/** The end of a lease's first day, from which its terms cannot be opened. */
+export function lapseAtOf({ startAt }: LeaseTermsJson): bigint {
+  return BigInt(startAt) + DAY_SEC;
 }
 
 /** A lessee's signature of terms. */

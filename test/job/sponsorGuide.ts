@@ -321,7 +321,9 @@ describe("the sponsor's way", function () {
       const apart = `operator lease draft --lot ${lotId} --lessee ${admin.address} --rent 5000 --dry-run`;
       expect(await run(operator, apart)).to.match(/legal contract:? +none/);
       expect(await run(operator, `${apart} --contract phrase.txt`)).to.contain(lease.documentHash);
-      await run(operator, `operator lease open --lot ${lotId}`);
+      const opening = `operator lease open --draft ${draft!.draftId}`;
+      expect(await run(operator, `sponsor show ${of}`)).to.contain(opening);
+      await run(operator, opening);
       const words = [
         "The owner of the hardware is not declared",
         "It pays 8.25 % a year (30/360) on 23 dates",

@@ -2,6 +2,8 @@ import { id } from "ethers";
 
 import { raiseEndOf } from "../../model/deal/raiseEnd.ts";
 import { FACILITY_STATES } from "../../protocol/deal.ts";
+import { termsDigest } from "../../protocol/leaseTerms.ts";
+import { domainOf } from "../../protocol/typed.ts";
 import { formatAssets } from "../../protocol/units.ts";
 import { drawDeadlineText } from "../../wording/raiseDeadlines.ts";
 import { fundingEndAt } from "../due/fundingEnd.ts";
@@ -9,6 +11,7 @@ import { recordOf } from "../operator/price.ts";
 import { chainTimeAt, type ActionContext, type Plan } from "../action.ts";
 import type { Text } from "../figures.ts";
 import { strayLeaseWarnings } from "../formerLeases.ts";
+import { PUBLISH } from "../prospectuses.ts";
 import { formatterOf } from "../operator/amounts.ts";
 import { drawOnLot, pledgeLot, START_ACTIONS } from "../operator/financing.ts";
 import { lienOf } from "../operator/lenders.ts";
@@ -17,9 +20,10 @@ import { APPLYING } from "./applying.ts";
 import { planApproval, proposalTexts, requestClauses, requestOf, type Request } from "./approval.ts";
 import type { Clause } from "./callWords.ts";
 import { differencesOf, lettingsOf, wantedLot, type Dossier } from "./dossier.ts";
+import { filedPriceText } from "./filedPrice.ts";
 import { ownerWarnings } from "./platform.ts";
 import { preparationsOf, type Preparation } from "./preparations.ts";
-import { planProspectus, PUBLISH, versionCountOf } from "./prospectus.ts";
+import { planProspectus, versionCountOf } from "./prospectus.ts";
 
 // How far an application has come, and whose turn it is. It is read from the chain, for the portal and the command alike.
 
@@ -129,6 +133,7 @@ async function approvalStages(context: ActionContext, dossier: Dossier): Promise
   const mayName = request?.office !== "risk" && !isCreated;
   const lettings = await lettingsOf(context, dossier);
   const unlet = isCreated ? [] : lettings.filter(({ leaseId }) => leaseId === 0n);
+  const domain = unlet.length === 0 ? undefined : domainOf(await context.contracts.leases.eip712Domain());
   return [
     request?.office === "risk"
       ? await asked(request)
@@ -160,10 +165,10 @@ async function approvalStages(context: ActionContext, dossier: Dossier): Promise
         en: `Lot ${lotId}: ${lessee} signs the draft, then the operator opens it.`,
         ja: `ロット${lotId}：${lessee}が契約案に署名し、GPU事業者が開始します。`,
       })),
-      moves: unlet.map(({ terms: { lotId } }) => ({
+      moves: unlet.map(({ terms }) => ({
         by: "operator",
-        title: { en: `Open the lease of lot ${lotId}`, ja: `ロット${lotId}のリースを開始` },
-        command: `operator lease open --lot ${lotId} --api`,
+        title: { en: `Open the lease of lot ${terms.lotId}`, ja: `ロット${terms.lotId}のリースを開始` },
+        command: `operator lease open --draft ${termsDigest(domain!, terms)} --api`,
       })),
     },
     request?.office === "issuer" ? await asked(request) : { name: "issuer", state: isCreated ? "done" : "waiting" },
@@ -258,13 +263,15 @@ async function facilityStages(
         command: `operator pledge --lot ${lot} --facility ${address}`,
         plan: (own) => pledgeLot.plan(own, { lot, facility: address }),
       });
-    } else if (isFunding && (drawnAssets === 0n || hasClaim))
+    } else if (isFunding && (drawnAssets === 0n || hasClaim)) {
+      const price = await filedPriceText(context, dossier, address, lot);
       moves.push({
         by: "sponsor",
         title: { en: `Draw on lot ${lot}`, ja: `ロット${lot}で引き出す` },
-        command: `sponsor draw --lot ${lot} --pay-operator`,
-        plan: (own) => drawOnLot.plan(own, { lot, payOperator: true }),
+        command: `sponsor draw --lot ${lot}${price === undefined ? "" : ` --amount ${price}`} --pay-operator`,
+        plan: (own) => drawOnLot.plan(own, { lot, amount: price, payOperator: true }),
       });
+    }
   }
   return [
     { name: "prospectus", state: isPublished ? "done" : "open", moves: isPublished ? [] : [publish] },

@@ -120,7 +120,7 @@ async function proposalItem(
 async function admissionItems({ api, account }: ActionContext, apiUrl: string): Promise<QueueItem[]> {
   const requests = await api!.list<CredentialRequest>("v1/credential-requests", "before", { state: "Requested" });
   return requests.reverse().map((request) => {
-    const { requestId, holder, contact, country } = request;
+    const { requestId, holder, contact, country, category } = request;
     const verb = (name: string, ...more: string[]) => [
       "credential",
       name,
@@ -144,7 +144,7 @@ async function admissionItems({ api, account }: ActionContext, apiUrl: string): 
           ja: `申請者（${countryName(country, "ja")}）の連絡先:「${contact}」`,
         },
       ],
-      commands: [verb("sign"), verb("decline", "--reason", "REASON")],
+      commands: [verb("sign", "--country", country, "--category", category), verb("decline", "--reason", "REASON")],
       blanks: ["REASON"],
       request,
     };

@@ -6,9 +6,10 @@ import type { Plan } from "../../actions/action.ts";
 import { drawOnLot, START_ACTIONS } from "../../actions/operator/financing.ts";
 import { planClosing, planDrafting, planSubmission } from "../../actions/sponsor/applying.ts";
 import { planApproval } from "../../actions/sponsor/approval.ts";
-import { dossierOf } from "../../actions/sponsor/dossier.ts";
+import { dossierOf, type Dossier } from "../../actions/sponsor/dossier.ts";
 import { progressOf, STAGE_TITLES, type Stage } from "../../actions/sponsor/progress.ts";
 import { planProspectus } from "../../actions/sponsor/prospectus.ts";
+import { compareLots, warnIfUnread } from "../../actions/sponsor/seenApplications.ts";
 import { Failure, messageOf } from "../../base/failure.ts";
 import { readJsonFile } from "../../base/jsonFile.ts";
 import { defaultPayeesOf, payeesOf } from "../../model/deal/budget.ts";
@@ -64,7 +65,6 @@ export function sponsorCommand(): Command {
     withKey(command.command(name).description(about), SPONSOR.whose).addOption(apiOption().makeOptionMandatory());
   const verbOfOne = (name: string, about: string) =>
     verb(name, about).requiredOption("--application <id>", "id of the application", wholeNumber);
-  const named = (context: KeyContext, { application }: Flags) => dossierOf(context, String(application));
 
   verb("submit", "submit a deal file to the risk manager and the issuer")
     .requiredOption("--deal <file>", "deal file; `rackbond deal` writes and checks one")
@@ -85,11 +85,9 @@ export function sponsorCommand(): Command {
     .action(reading(show));
   verbOfOne("draft", "name the deal's lots, and draft their leases from its file; needs the operator's key")
     .requiredOption("--lots <ids>", "one id for each lot of the deal, comma-separated", lotsIn)
-    .action(
-      sending(async (context, flags) => planDrafting(context, await named(context, flags), flags.lots.map(String))),
-    );
+    .action(sendingFor((context, dossier, { lots }) => planDrafting(context, dossier, lots.map(String))));
   verbOfOne("approve", "propose what an application asks of this key's role, or make the call after the delay").action(
-    sending(async (context, flags) => planApproval(context, await named(context, flags))),
+    sendingFor(planApproval),
   );
   verbOfOne("close", "withdraw or decline an application")
     .requiredOption("--reason <text>", "one line for the other parties")
@@ -97,8 +95,8 @@ export function sponsorCommand(): Command {
   verbOfOne("prospectus", "sign and publish a first prospectus that is made from the deal file")
     .option(...DOCUMENTS_OPTION)
     .action(
-      sending(async (context, flags) =>
-        planProspectus(context, await named(context, flags), await readDocuments(flags.documents)),
+      sendingFor(async (context, dossier, flags) =>
+        planProspectus(context, dossier, await readDocuments(flags.documents)),
       ),
     );
   for (const action of [...START_ACTIONS, drawOnLot]) addAction(command, SPONSOR, action);
@@ -111,6 +109,16 @@ function sending(planOf: (context: KeyContext, flags: Flags) => Promise<Plan>) {
       await signedIn(context);
       return await context.carryOut(await planOf(context, flags));
     });
+}
+
+/** For a verb whose plan is made from an application. The plan says what this machine could not compare. */
+function sendingFor(planOf: (context: KeyContext, dossier: Dossier, flags: Flags) => Promise<Plan>) {
+  return sending(async (context, flags) => {
+    const unread = await warnIfUnread(context, String(flags.application));
+    const dossier = await dossierOf(context, String(flags.application));
+    const { warnings = [], ...plan } = await planOf(context, dossier, flags);
+    return { ...plan, warnings: [...warnings, ...unread, ...(await compareLots(context, dossier))] };
+  });
 }
 
 function reading(work: (context: KeyContext, flags: Flags) => Promise<VerbResult>) {
@@ -161,7 +169,8 @@ async function list({ api }: KeyContext): Promise<VerbResult> {
 async function show(context: KeyContext, { application, api, save }: Flags): Promise<VerbResult> {
   const dossier = await dossierOf(context, String(application));
   const { deal: _deal, unit: _unit, file, ...facts } = dossier;
-  const { stages, warnings } = await progressOf(context, dossier);
+  const { stages, warnings: differences } = await progressOf(context, dossier);
+  const warnings = [...differences, ...(await compareLots(context, dossier))];
   try {
     if (save !== undefined && !context.isDryRun) writeFileSync(save, `${file.trimEnd()}\n`, { flag: "wx" });
   } catch (error) {

@@ -1,0 +1,68 @@
+import { id } from "ethers";
+
+import type { Application } from "../../schemas/applications.ts";
+import type { ActionContext } from "../action.ts";
+import type { Text } from "../figures.ts";
+import { forget, isSeen, remember, seenUnder, unseen, type Facts } from "../seen.ts";
+
+// An application's id stands for the deal and the parties that the account submitted or first read. Its operator may
+// name other lots, so a change of those gets only a warning.
+
+const nameOf = (applicationId: string) => `application ${BigInt(applicationId)}`;
+const lotsNameOf = (applicationId: string) => `lots of ${nameOf(applicationId)}`;
+
+function describeApplication(application: Application): Facts {
+  const { title, deal, dealRules, asset, sponsor, operator, lessees, payees, submittedAt } = application;
+  return {
+    title,
+    "the deal file's hash": id(deal.toWellFormed()),
+    "the edition of its rules": String(dealRules ?? 0),
+    token: asset,
+    sponsor,
+    operator,
+    "the list of lessees": lessees.join(", ") || "empty",
+    "the list of payees": payees.join(", ") || "empty",
+    // A new GPU model's value curve is dated by it.
+    "the time of submission": submittedAt,
+  };
+}
+
+/** A portal whose database was restored can give an id again, so a submission replaces what the id stood for. */
+export function rememberSubmission(context: ActionContext, application: Application): void {
+  const { applicationId } = application;
+  for (const name of [nameOf(applicationId), lotsNameOf(applicationId)]) forget(context, name);
+  remember(context, nameOf(applicationId), describeApplication(application));
+}
+
+/** Refuses another application than its id stands for. */
+export async function bindApplication(context: ActionContext, application: Application): Promise<void> {
+  const { memory } = context;
+  if (memory === undefined) return;
+  const [name, facts] = [nameOf(application.applicationId), describeApplication(application)];
+  const remedy = `An application never changes, so tell the platform. If it has restored its database and given this id again, delete ${memory.fileOf(name)}, and read the application with rackbond sponsor show.`;
+  if (!(await isSeen(context, name, facts, remedy))) remember(context, name, facts);
+}
+
+/** The warning for an application that this machine has not read yet. */
+export async function warnIfUnread(context: ActionContext, applicationId: string): Promise<Text[]> {
+  const name = nameOf(applicationId);
+  const remedy = "Compare its deal and its parties with what was agreed.";
+  return (await seenUnder(context, name)).length > 0 ? [] : [unseen(name, remedy)];
+}
+
+export function rememberLots(context: ActionContext, applicationId: string, lotIds: readonly string[]): void {
+  forget(context, lotsNameOf(applicationId));
+  remember(context, lotsNameOf(applicationId), { lots: lotIds.join() });
+}
+
+/** The warning for other lots than the account named or first read. */
+export async function compareLots(
+  context: ActionContext,
+  { applicationId, lotIds }: Pick<Application, "applicationId" | "lotIds">,
+): Promise<Text[]> {
+  const seen = (await seenUnder(context, lotsNameOf(applicationId))).at(-1)?.["lots"];
+  if (seen === undefined && lotIds.length > 0) rememberLots(context, applicationId, lotIds);
+  if (seen === undefined || seen === lotIds.join()) return [];
+  const en = `The lots of application ${applicationId} were ${seen} on this machine, and are now ${lotIds.join() || "none"}. Ask its operator whether it has named others.`;
+  return [{ en, ja: en }];
+}
