@@ -86,6 +86,9 @@ export async function stage() {
 
 export type Stage = Awaited<ReturnType<typeof stage>>;
 
+/** Stands in for the factory in a plan's context. It knows every facility. */
+export const ANY_FACTORY = { isFacility: () => Promise.resolve(true) };
+
 /** Stands in for the leases in a plan's context. It answers every view, so it is not taken for an older contract. */
 export const CURRENT_LEASES = {
   getAddress: () => w.rent.getAddress(),

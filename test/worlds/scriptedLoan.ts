@@ -37,6 +37,7 @@ export function loanOf(owner: string, debtAssets: bigint, collateralShares = 20_
 export function appraisalOf(cents: bigint) {
   return {
     "senior.facility": at("facility"),
+    "facilities.isFacility": by({ facility: true }, false),
     "senior.totalSupply": 100n,
     "facility.asset": at("asset"),
     "facility.state": stateOf("Performing"),

@@ -1,7 +1,8 @@
 import type { Wallet } from "ethers";
 
 import type { ActionContext } from "../../server/actions/action.ts";
-import { farSideOf, shareValueOf, type ShareValue } from "../../server/actions/trading/farPrice.ts";
+import { farSideOf } from "../../server/actions/trading/farPrice.ts";
+import { readShareValue, type ShareValue } from "../../server/actions/trading/shareValue.ts";
 import { bookIn, fillsPlan } from "../../server/actions/trading/fills.ts";
 import { amountsAt, orderPlan } from "../../server/actions/trading/orders.ts";
 import { unitOf } from "../../server/actions/stablecoin/wallet.ts";
@@ -44,7 +45,7 @@ export async function deal(scene: Scene): Promise<void> {
   for (const { token, classIndex, isUsable, totalShares, accruedAssets } of classes) {
     const { asks, bids } = await bookIn(dealer, token);
     const own = [...asks, ...bids].filter(({ order }) => order.maker === account);
-    const value = isUsable ? await shareValueOf(dealer, { shareToken: token, asset: addresses.asset }) : undefined;
+    const value = isUsable ? await readShareValue(dealer, token) : undefined;
     if (value?.isAppraised !== true || value.exitWad === 0n) {
       for (const { order } of own) await send(contracts.exchange.cancel(order));
       continue;

@@ -1,4 +1,4 @@
-import { facilityOfToken } from "../../actions/trading/farPrice.ts";
+import { facilityOfToken } from "../../actions/trading/shareValue.ts";
 import type { Text } from "../../actions/figures.ts";
 import { strayLeaseWarnings } from "../../actions/formerLeases.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";

@@ -416,7 +416,12 @@ describe("the limits of rackbond govern", () => {
   });
 
   describe("for a vault's purchase from a facility that may have planted leases", () => {
-    const usual = { ...USUAL, "senior.facility": at("facility"), "leases.wasAssignedTo": LACKING };
+    const usual = {
+      ...USUAL,
+      "senior.facility": at("facility"),
+      "facilities.isFacility": true,
+      "leases.wasAssignedTo": LACKING,
+    };
     const terms = { shares: 1n, assets: 1n, maxAccruedAssets: 0n, maxFeeBps: 0n, expiresAt: 0n, nonce: 0n };
     const order = { ...terms, maker: ME, taker: ZeroAddress, shareToken: at("senior"), asset: at("asset") };
     const filling = (name: "buy" | "sell") => {

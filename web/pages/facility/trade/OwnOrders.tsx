@@ -69,7 +69,9 @@ function columnsOf(formatter: TradeFormatter): Column<OrderRecord>[] {
       cell: (record) =>
         isLive(record.status) && (
           <ActionButton
-            action={planned(words.cancelTitle, (context) => cancelPlan(context, orderOfTerms(record.order)))}
+            action={planned(words.cancelTitle, (context) =>
+              cancelPlan(context, orderOfTerms(record.order), record.signature),
+            )}
             size="xs"
             variant="default"
           >
