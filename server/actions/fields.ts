@@ -28,6 +28,11 @@ export async function planFromTexts(action: Action, context: ActionContext, text
   return await action.plan(context, await readFields(action.fields, context, texts));
 }
 
+/** The text with which a page starts for a field. No page has a default of its own. */
+export function firstText({ suggested, byDefault }: Pick<Field, "suggested" | "byDefault">): string {
+  return suggested ?? byDefault ?? "";
+}
+
 export function optional<Value>(field: Field<Value>): Field<Value> & { readonly isOptional: true } {
   return { ...field, isOptional: true };
 }

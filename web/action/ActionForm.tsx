@@ -10,7 +10,7 @@ import { useLanguage, useWords } from "../language.tsx";
 import { useOwn } from "../own.ts";
 import { fieldWords } from "../words/field.ts";
 import { actionsWords } from "./actionsWords.ts";
-import { fieldText, formTexts, isRequired } from "./formTexts.ts";
+import { fieldText, formTexts, isRequired, suggestedTexts } from "./formTexts.ts";
 
 interface ActionFormProps {
   action: Action;
@@ -23,7 +23,7 @@ interface ActionFormProps {
 /** The form of an action, made from its fields. */
 export function ActionForm({ action, given = {}, fixed = {} }: ActionFormProps) {
   const words = useWords(actionsWords);
-  const [typed, setTyped] = useState(given);
+  const [typed, setTyped] = useState({ ...suggestedTexts(action.fields), ...given });
   const [outcome, setOutcome] = useState<object>({});
   const texts = formTexts(action.fields, { ...typed, ...fixed }, browserLocale());
   const sending = planned(action.title, (context) => planFromTexts(action, context, texts ?? {}), setOutcome);
@@ -45,7 +45,10 @@ export function ActionForm({ action, given = {}, fixed = {} }: ActionFormProps) 
         />
       ))}
       {/* A form that stayed filled would invite a second payment. */}
-      <ActionButton action={{ ...sending, onDone: () => setTyped({}) }} disabled={texts === undefined}>
+      <ActionButton
+        action={{ ...sending, onDone: () => setTyped(suggestedTexts(action.fields)) }}
+        disabled={texts === undefined}
+      >
         {words.preview}
       </ActionButton>
       {results.length > 0 && (

@@ -37,6 +37,11 @@ export function formTexts(
   return texts;
 }
 
+/** The texts with which a form starts. A field that stays empty gets its default. */
+export function suggestedTexts(fields: Fields): Record<string, string> {
+  return Object.fromEntries(Object.entries(fields).map(([name, { suggested = "" }]) => [name, suggested]));
+}
+
 export function isRequired({ byDefault, isOptional }: Field): boolean {
   return byDefault === undefined && isOptional !== true;
 }

@@ -23,7 +23,7 @@ import { LABELS, marketPlan } from "./plan.ts";
 
 // The seller of a hosted series names its bastion and its buyers, pauses its sales, marks devices and waives fees.
 
-const HOST_GPU_COUNT = 8n;
+export const HOST_GPU_COUNT = 8n;
 const BUYERS = { en: "Only these buyers", ja: "購入できるアカウント" };
 const NEWER_PROVIDER = {
   label: { en: "Provider that you must run", ja: "必要なプロバイダー" },

@@ -89,14 +89,14 @@ export const POWER_PRICE = optional({
 const FIELDS = {
   lot: idField({ en: "Lot", ja: "ロット" }, "id of the lot"),
   from: hourField({ en: "First day (UTC)", ja: "初日（UTC）" }, "first UTC day, such as 2027-01-04 or tomorrow", "day"),
-  days: countField({ en: "Days", ja: "日数" }, "number of days, at most 31", 1, 31),
+  days: { ...countField({ en: "Days", ja: "日数" }, "number of days, at most 31", 1, 31), suggested: "30" },
   price: priceField(
     { en: "Start price per GPU-hour", ja: "GPU時間あたりの開始価格" },
     "price of one GPU-hour at the start",
   ),
   floor: optional(priceField(LEAST_PRICE, "least price of one GPU-hour; default: half of --price")),
   cap: optional(priceField({ en: "Cap", ja: "上限価格" }, "highest price of one GPU-hour; default: twice --price")),
-  powerPrice: POWER_PRICE,
+  powerPrice: { ...POWER_PRICE, suggested: "80" },
   gpus: optional(gpusField("number of GPUs; default: all from the first GPU on")),
   firstDevice: {
     ...countField({ en: "First GPU", ja: "最初のGPU" }, "index of the first GPU", 0, 2 ** 32 - 1, "index"),

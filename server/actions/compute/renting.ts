@@ -266,7 +266,7 @@ export const EXTEND = defineAction({
   about: "keep the GPUs of an allocation for more hours, without a wipe",
   fields: {
     allocation: ALLOCATION,
-    hours: { ...SPAN.hours, about: "number of hours to buy" },
+    hours: { ...SPAN.hours, about: "number of hours to buy", suggested: "1" },
     price: optional({ ...LIMIT, about: "most to pay for one GPU-hour; default: the present price" }),
     right: optional({ ...RIGHT, about: "a right of yours that begins where the allocation ends, in place of --hours" }),
   },

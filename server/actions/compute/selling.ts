@@ -111,7 +111,11 @@ export const MAINTENANCE = defineAction({
   name: "maintenance",
   title: { en: "Announce maintenance", ja: "メンテナンスを予告" },
   about: "announce maintenance, at least a day ahead",
-  fields: { series: SERIES, ...SPAN, reason: placeField({ en: "Reason", ja: "理由" }, MAINTENANCE_REASONS) },
+  fields: {
+    series: SERIES,
+    ...SPAN,
+    reason: { ...placeField({ en: "Reason", ja: "理由" }, MAINTENANCE_REASONS), suggested: "Firmware" },
+  },
   async plan(context, { series, reason: place, ...hours }): Promise<Plan> {
     const span = await spanOf(context, hours);
     const reason = MAINTENANCE_REASONS[Number(place)]!;

@@ -270,7 +270,7 @@ export const announceMaintenance = defineAction({
     lease: leaseField,
     from: fromField,
     hours: wholeField({ en: "Hours", ja: "時間数" }, "its length", "count"),
-    reason: choiceField(WORDS.reason, "why the lot will be down", REASON_NAMES),
+    reason: { ...choiceField(WORDS.reason, "why the lot will be down", REASON_NAMES), suggested: "firmware" },
   },
   isRepeatable: ({ from }) => from !== "earliest",
   async plan(context, { lease: leaseId, from, hours, reason }) {

@@ -25,7 +25,7 @@ export function unitsOr({ text, typed }: AmountInput, otherwise?: bigint): bigin
   return typed.kind === "amount" ? typed.units : undefined;
 }
 
-export function useCount(first: number | "", most: number, least = 1) {
+export function useCount(first: number | string, most: number, least = 1) {
   const [text, set] = useState(String(first));
   const count = typedCount(text, least, most);
   return { text, set, least, most, count, isMalformed: count === undefined && text !== "" };

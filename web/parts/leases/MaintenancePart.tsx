@@ -1,6 +1,7 @@
 import { Group, NativeSelect, Stack, Text, TextInput } from "@mantine/core";
 import { useInputState } from "@mantine/hooks";
 import { useState } from "react";
+import { firstText } from "../../../server/actions/fields.ts";
 import { agreeToMaintenance, announceMaintenance } from "../../../server/actions/operator/leases.ts";
 import type { Lease } from "../../../server/schemas/leases.ts";
 import type { Maintenance } from "../../../server/schemas/operators.ts";
@@ -14,7 +15,6 @@ import {
   windowFaultText,
   windowFrom,
   type MaintainedLease,
-  type MaintenanceReason,
 } from "../../../server/protocol/leasing/maintenance.ts";
 import { typedCount } from "../../../server/wording/typedAmount.ts";
 import { ActionButton } from "../../action/action.tsx";
@@ -115,7 +115,7 @@ function AnnounceForm({ leaseId, lease, nowAt }: { leaseId: string; lease: Maint
   const { language } = useLanguage();
   const [from, setFrom] = useInputState("");
   const [hours, setHours] = useInputState("");
-  const [reason, setReason] = useState<MaintenanceReason>("Firmware");
+  const [reason, setReason] = useState(firstText(announceMaintenance.fields.reason));
   const fromMs = Date.parse(from);
   const hourCount = wholeOf(hours);
   const found =
@@ -127,7 +127,7 @@ function AnnounceForm({ leaseId, lease, nowAt }: { leaseId: string; lease: Maint
       lease: BigInt(leaseId),
       from: window!.fromAt,
       hours: BigInt(hourCount),
-      reason: reason.toLowerCase(),
+      reason,
     }),
   );
   return (
@@ -142,9 +142,12 @@ function AnnounceForm({ leaseId, lease, nowAt }: { leaseId: string; lease: Maint
         <TextInput label={words.hours} inputMode="numeric" value={hours} onChange={setHours} w={100} />
         <NativeSelect
           label={words.reason}
-          data={MAINTENANCE_REASONS.map((value) => ({ value, label: MAINTENANCE_REASON_WORDS[value][language] }))}
+          data={MAINTENANCE_REASONS.map((value) => ({
+            value: value.toLowerCase(),
+            label: MAINTENANCE_REASON_WORDS[value][language],
+          }))}
           value={reason}
-          onChange={(event) => setReason(event.currentTarget.value as MaintenanceReason)}
+          onChange={(event) => setReason(event.currentTarget.value)}
         />
         <ActionButton disabled={window === undefined} action={{ ...action, onDone: () => setHours("") }}>
           {words.announce}

@@ -1,6 +1,7 @@
 import { Checkbox, Group, Stack, Text } from "@mantine/core";
 import { useState } from "react";
 import { EXTEND, STOP } from "../../../../server/actions/compute/renting.ts";
+import { firstText } from "../../../../server/actions/fields.ts";
 import type { AllocationDetail } from "../../../../server/schemas/compute/allocation.ts";
 import { AHEAD_HOUR_COUNT } from "../../../../server/protocol/compute/sale.ts";
 import { ActionButton } from "../../../action/action.tsx";
@@ -17,7 +18,7 @@ import { allocationWords } from "./allocationWords.ts";
 
 export function ExtendPart({ allocation: { allocationId, deviceIndexes } }: { allocation: AllocationDetail }) {
   const words = useWords(allocationWords);
-  const hours = useCount(1, AHEAD_HOUR_COUNT);
+  const hours = useCount(firstText(EXTEND.fields.hours), AHEAD_HOUR_COUNT);
   const hasDevices = deviceIndexes.length > 0;
   const action = planned(EXTEND.title, (context) =>
     EXTEND.plan(context, { allocation: BigInt(allocationId), hours: BigInt(hours.count!) }),

@@ -1,6 +1,8 @@
 import { Checkbox, Stack, Tabs, Text } from "@mantine/core";
 import { useState } from "react";
 import { BID, ORDER } from "../../../../server/actions/compute/buying.ts";
+import { GPUS } from "../../../../server/actions/compute/fields.ts";
+import { firstText } from "../../../../server/actions/fields.ts";
 import type { Series } from "../../../../server/schemas/compute/series.ts";
 import { AHEAD_HOUR_COUNT } from "../../../../server/protocol/compute/sale.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../../server/protocol/seconds.ts";
@@ -49,7 +51,7 @@ export function TradePart({ series }: { series: Series }) {
 function SpotForm({ series }: { series: Series }) {
   const { words, nextAt } = useFormatter();
   const lastAt = Math.min(Number(series.endAt), nextAt + AHEAD_HOUR_COUNT * HOUR_SEC);
-  const gpus = useCount(series.hosting?.hostGpuCount ?? 1, series.gpuCount);
+  const gpus = useCount(series.hosting?.hostGpuCount ?? firstText(GPUS), series.gpuCount);
   const start = useHour(Math.max(nextAt, Number(series.fromAt)), lastAt - HOUR_SEC);
   const end = useHour(start.at + HOUR_SEC, lastAt);
   const isUpcoming = series.state === "Upcoming";
@@ -75,8 +77,8 @@ function SpotForm({ series }: { series: Series }) {
 function OrderForm({ series }: { series: Series }) {
   const { words: market, money, nextAt } = useFormatter();
   const words = useWords(seriesWords);
-  const gpus = useCount(series.hosting?.hostGpuCount ?? 1, series.gpuCount);
-  const hours = useCount(1, AHEAD_HOUR_COUNT);
+  const gpus = useCount(series.hosting?.hostGpuCount ?? firstText(GPUS), series.gpuCount);
+  const hours = useCount(firstText(ORDER.fields.hours), AHEAD_HOUR_COUNT);
   const limit = useAmountInput(money.decimalCount);
   const firstAt = Math.max(nextAt, Number(series.fromAt));
   const expiry = useHour(firstAt, Number(series.endAt), firstAt + DAY_SEC);

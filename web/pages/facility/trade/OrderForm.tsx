@@ -1,7 +1,8 @@
 import { Select, Switch } from "@mantine/core";
 import { useState } from "react";
 import { askingOnce } from "../../../../server/actions/askingOnce.ts";
-import { amountsAt, orderPlan } from "../../../../server/actions/trading/orders.ts";
+import { firstText } from "../../../../server/actions/fields.ts";
+import { amountsAt, order, orderPlan } from "../../../../server/actions/trading/orders.ts";
 import { withReturns } from "../../../../server/actions/shares/returns.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
@@ -14,7 +15,8 @@ import type { TrancheProps } from "../../../parts/tranche/useTranche.ts";
 import { WAD_DECIMALS } from "./tradeFormatter.tsx";
 import { tradeWords } from "./tradeWords.ts";
 
-const LIVES_DAYS = [1, 7, 30] as const;
+const LIVES_DAYS = [1, 7, 30];
+const { fields } = order;
 
 /** The form for a limit order, which waits in the book. */
 export function OrderForm({ facts, of, isBuying }: TrancheProps & { isBuying: boolean }) {
@@ -24,8 +26,8 @@ export function OrderForm({ facts, of, isBuying }: TrancheProps & { isBuying: bo
   const amount = useAmountInput(facility.assetDecimalCount);
   const price = useAmountInput(WAD_DECIMALS);
   const held = useOwn(["trade", of.token], (chain) => chain.contracts.classToken(of.token).balanceOf(chain.account));
-  const [days, setDays] = useState<number>(LIVES_DAYS[1]);
-  const [hasAccrued, setAccrued] = useState(true);
+  const [days, setDays] = useState(firstText(fields.days));
+  const [hasAccrued, setAccrued] = useState(firstText(fields.withAccrued) !== "");
   const placing = planned(words.placeTitle(fullName(facts, of)), async (asker) => {
     const context = askingOnce(asker);
     const placement = {
@@ -33,10 +35,10 @@ export function OrderForm({ facts, of, isBuying }: TrancheProps & { isBuying: bo
       asset: facility.asset,
       ...amountsAt(amount.units ?? 0n, price.units ?? 0n, !isBuying, hasAccrued),
       dayCount: BigInt(days),
-      maxFeeBps: await context.contracts.exchange.MAX_FEE_BPS(),
+      maxFeeBps: await fields.maxFee.read(firstText(fields.maxFee), context, {} as never),
     };
-    const order = await orderPlan(context, placement);
-    return isBuying ? await withReturns(context, { ...place, dirtyWad: order.dirtyWad }, order) : order;
+    const plan = await orderPlan(context, placement);
+    return isBuying ? await withReturns(context, { ...place, dirtyWad: plan.dirtyWad }, plan) : plan;
   });
   return (
     <>
@@ -45,8 +47,8 @@ export function OrderForm({ facts, of, isBuying }: TrancheProps & { isBuying: bo
       <Select
         label={words.expires}
         data={LIVES_DAYS.map((count) => ({ value: String(count), label: words.days(count) }))}
-        value={String(days)}
-        onChange={(value) => setDays(Number(value ?? LIVES_DAYS[1]))}
+        value={days}
+        onChange={(value) => setDays(value ?? days)}
         allowDeselect={false}
       />
       <Switch

@@ -9,6 +9,7 @@ import {
   RECLAIM,
   takeBackPlan,
 } from "../../../../server/actions/compute/selling.ts";
+import { firstText } from "../../../../server/actions/fields.ts";
 import type { Series } from "../../../../server/schemas/compute/series.ts";
 import { seriesName } from "../../../../server/protocol/compute/book.ts";
 import { MAINTENANCE_REASONS } from "../../../../server/protocol/leasing/maintenance.ts";
@@ -119,7 +120,9 @@ function MaintenanceForm({ series }: { series: Series }) {
   const start = useHour(Math.max(formatter.nextAt + DAY_SEC, Number(series.fromAt)), endAt - HOUR_SEC);
   const lastAt = Math.min(endAt, start.at + Math.floor(service.maintenanceSec / HOUR_SEC) * HOUR_SEC);
   const end = useHour(start.at + HOUR_SEC, lastAt, lastAt);
-  const [reason, setReason] = useState(0);
+  const [reason, setReason] = useState(
+    MAINTENANCE_REASONS.findIndex((name) => name === firstText(MAINTENANCE.fields.reason)),
+  );
   const leftCount = service.maintenanceCount - series.maintenance.length;
   const action = planned(MAINTENANCE.title, (context) =>
     MAINTENANCE.plan(context, {

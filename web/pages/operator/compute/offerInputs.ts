@@ -1,6 +1,10 @@
 import { useState } from "react";
 import { hasHandOver } from "../../../../server/actions/compute/book.ts";
-import { bondOf, limitsFor, PARTS, type Offer } from "../../../../server/actions/compute/offer.ts";
+import { powerPricesIn } from "../../../../server/actions/compute/fields.ts";
+import { HOST_GPU_COUNT } from "../../../../server/actions/compute/hosting.ts";
+import { bondOf, limitsFor, OFFER, PARTS, type Offer } from "../../../../server/actions/compute/offer.ts";
+import { firstText } from "../../../../server/actions/fields.ts";
+import { lengthIn } from "../../../../server/actions/quantities.ts";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import { INTERCONNECTS } from "../../../../server/protocol/compute/names.ts";
 import { AHEAD_HOUR_COUNT } from "../../../../server/protocol/compute/sale.ts";
@@ -17,11 +21,13 @@ import { usePowerPrices } from "./PowerPrices.tsx";
 // The state of the form that offers a lot: its fields, their defaults, and the series that they describe.
 
 const MAX_GPU_COUNT = 4096;
-const [HOST_GPU_COUNT, MAX_HOST_GPU_COUNT] = [8, 255];
+const MAX_HOST_GPU_COUNT = 255;
 const MAX_DAY_COUNT = 31;
 const AUCTION_LEAD_SEC = 12 * HOUR_SEC;
-const POWER_CENTS = 8_000;
 const PERCENT_DIGIT_COUNT = 2;
+
+const first = (name: keyof typeof OFFER.fields) => firstText(OFFER.fields[name]);
+const firstHourCount = (name: "notice" | "maintenanceLength") => Number(lengthIn(first(name))) / HOUR_SEC;
 
 export type PartName = keyof typeof PARTS;
 
@@ -43,7 +49,7 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
   const { decimalCount } = money;
   const todayAt = nextAt - (nextAt % DAY_SEC);
   const [firstDay, setFirstDay] = useState(dateValue(todayAt));
-  const [interconnect, setInterconnect] = useState<string>(INTERCONNECTS[0]);
+  const [interconnect, setInterconnect] = useState(first("interconnect"));
   const canHost = useHandOver() === true;
   const [isHosted, setHosted] = useState(false);
   const expiresAt = Math.min(
@@ -52,27 +58,27 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
   const attestedDayCount = Math.max(1, Math.floor((expiresAt - todayAt) / DAY_SEC));
   const mostCount = Math.min(lot.gpuCount, MAX_GPU_COUNT);
   const inputs = {
-    days: useCount(Math.min(30, attestedDayCount), MAX_DAY_COUNT),
+    days: useCount(Math.min(Number(first("days")), attestedDayCount), MAX_DAY_COUNT),
     gpus: useCount(mostCount, mostCount),
-    firstDevice: useCount(0, lot.gpuCount - 1, 0),
+    firstDevice: useCount(first("firstDevice"), lot.gpuCount - 1, 0),
     auctioned: useCount(0, mostCount, 0),
     evidence: useCount(lot.evidenceClass, lot.evidenceClass),
     start: useAmountInput(decimalCount, indexAssets === undefined ? "" : textOfAmount(indexAssets, decimalCount)),
     least: useAmountInput(decimalCount),
     cap: useAmountInput(decimalCount),
     bond: useAmountInput(decimalCount),
-    power: usePowerPrices(new Array<number>(24).fill(POWER_CENTS)),
-    availability: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.availability.byDefault),
-    flexibility: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.flexibility.byDefault),
-    refundCap: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.refundCap.byDefault),
-    penalty: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.penalty.byDefault),
-    target: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.target.byDefault),
-    step: useAmountInput(PERCENT_DIGIT_COUNT, PARTS.step.byDefault),
-    notice: useCount(24, 720),
-    maintenanceCount: useCount(1, 72, 0),
-    maintenanceHours: useCount(4, 72),
+    power: usePowerPrices(powerPricesIn(first("powerPrice")).map(Number)),
+    availability: useAmountInput(PERCENT_DIGIT_COUNT, first("availability")),
+    flexibility: useAmountInput(PERCENT_DIGIT_COUNT, first("flexibility")),
+    refundCap: useAmountInput(PERCENT_DIGIT_COUNT, first("refundCap")),
+    penalty: useAmountInput(PERCENT_DIGIT_COUNT, first("penalty")),
+    target: useAmountInput(PERCENT_DIGIT_COUNT, first("target")),
+    step: useAmountInput(PERCENT_DIGIT_COUNT, first("step")),
+    notice: useCount(firstHourCount("notice"), 720),
+    maintenanceCount: useCount(first("maintenanceWindows"), 72, 0),
+    maintenanceHours: useCount(firstHourCount("maintenanceLength"), 72),
     bastion: useBastion(),
-    hostGpus: useCount(Math.min(HOST_GPU_COUNT, mostCount), MAX_HOST_GPU_COUNT),
+    hostGpus: useCount(Math.min(Number(HOST_GPU_COUNT), mostCount), MAX_HOST_GPU_COUNT),
     buyers: useAccounts(),
   };
 

@@ -1,7 +1,8 @@
 import { Alert, Anchor, Checkbox, Group, List, Stack, Text } from "@mantine/core";
 import { useState } from "react";
 import { Link } from "wouter";
-import { countryWarnings } from "../../../../server/actions/operator/financing.ts";
+import { firstText } from "../../../../server/actions/fields.ts";
+import { countryWarnings, drawOnLot } from "../../../../server/actions/operator/financing.ts";
 import { offerWarnings } from "../../../../server/actions/operator/selling.ts";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { Advance } from "../../../../server/schemas/operators.ts";
@@ -164,7 +165,7 @@ function Lines({ lines }: { lines: readonly string[] }) {
 function DrawForm({ lot, advance, money }: AdvancePartProps) {
   const words = useWords(financingWords);
   const input = useAmountInput(money.decimalCount);
-  const [isPaying, setPaying] = useState(true);
+  const [isPaying, setPaying] = useState(firstText(drawOnLot.fields.payOperator) !== "");
   const isOwn = lot.operator === advance.sponsor;
   const most = BigInt(advance.advanceAssets);
   const { draw } = financingActions(words, lot, advance);
