@@ -29,7 +29,7 @@ describe("cards with a private address at a public portal", () => {
   /** What `operator agents` says if these firms have a card, and those in capitals a private one. */
   async function saidWith(firms: string): Promise<string> {
     cards = await Promise.all(
-      [...firms].map((name, at) => {
+      firms.split("").map((name, at) => {
         const host = /[A-Z]/.test(name) ? "127.0.0.1" : `${name}.example`;
         return cardOf(world.cast.oracles[at]!, name, {
           url: `https://${host}:${port}`,
