@@ -1,12 +1,31 @@
+import { max, min } from "../protocol/bigints.ts";
+import { addMonths } from "../protocol/calendar.ts";
+import { INVESTOR_CATEGORIES } from "../protocol/deal.ts";
 import { demand } from "../protocol/refusal.ts";
-import type { CredentialRequest } from "../schemas/credentials.ts";
-import { gateCredential } from "../wording/papers/credential.ts";
+import type { Summary } from "../schemas/api.ts";
+import type { Credential, CredentialRequest } from "../schemas/credentials.ts";
+import { demandCategory, gateCredential, signCredential } from "../wording/papers/credential.ts";
 import { countryName } from "../wording/countries.ts";
-import { defineAction, stepOf, type ActionContext, type Plan } from "./action.ts";
+import {
+  chainTimeAt,
+  defineAction,
+  pinned,
+  stepOf,
+  type ActionContext,
+  type Effect,
+  type LateStep,
+  type Plan,
+} from "./action.ts";
 import { addressField } from "./fields.ts";
 import { sentence, time } from "./figures.ts";
 
 const WORDS = {
+  sign: { en: "Sign the credential", ja: "資格証明に署名" },
+  issued: { en: "Issued", ja: "発行日時" },
+  isOthers: (holder: string) => ({
+    en: `The portal gave you the credential of ${holder}, which is not your account. Nothing was sent. Tell the platform.`,
+    ja: `ポータルが返した資格証明は${holder}のもので、あなたのアカウントのものではありません。何も送信されていません。プラットフォームに連絡してください。`,
+  }),
   present: { en: "Present the credential", ja: "資格証明を提示" },
   country: { en: "Country of residence", ja: "居住国" },
   category: { en: "Category", ja: "区分" },
@@ -35,23 +54,83 @@ const WORDS = {
   },
 };
 
+function credentialEffects({ country, category, expiresAt }: Credential): Effect[] {
+  return [
+    { label: WORDS.country, after: { en: countryName(country, "en"), ja: countryName(country, "ja") } },
+    { label: WORDS.category, after: WORDS[category] },
+    { label: WORDS.validUntil, after: time(BigInt(expiresAt)) },
+  ];
+}
+
+/** A KYC provider signs a credential, and hands it to the portal. The outcome is the holder's request with it. */
+export async function planCredential(
+  context: ActionContext,
+  { holder, country, category }: Pick<Credential, "holder" | "country" | "category">,
+  monthCount: number,
+): Promise<Plan & { readonly credential: Credential; outcome(): CredentialRequest }> {
+  const { contracts, account: provider, api } = context;
+  demandCategory(category, INVESTOR_CATEGORIES[Number(await contracts.gate.minCategory())]!);
+  const credential = { ...(await chooseTimes(context, holder, monthCount)), holder, provider, country, category };
+  let answered: CredentialRequest;
+  const sign: LateStep = {
+    label: WORDS.sign,
+    asks: "signature",
+    async run(signer) {
+      const signed = await signCredential(signer, contracts.gate, credential);
+      const kept = await api!.request<CredentialRequest>("POST", "v1/credentials", signed);
+      answered = { ...kept, state: "Signed", holder, provider, country, category, ...signed };
+      return undefined;
+    },
+  };
+  return {
+    done: sentence(
+      "You signed the credential. Its holder presents it next.",
+      "資格証明に署名しました。次は保有者が提示します。",
+    ),
+    steps: [sign],
+    effects: [
+      { label: WORDS.holder, after: holder },
+      ...credentialEffects(credential),
+      { label: WORDS.issued, after: time(BigInt(credential.issuedAt)) },
+    ],
+    credential,
+    outcome: () => answered,
+  };
+}
+
+/**
+ * The chain decides how long a credential is valid. The API checks it at its own newest block, so it may be issued as
+ * early as that, if the gate takes it then. It is never issued in the future, where it would outlast a revocation.
+ */
+async function chooseTimes(context: ActionContext, holder: string, monthCount: number) {
+  const { contracts, account, api } = context;
+  const { chainTimeAt: apiAt } = await api!.request<Summary>("GET", "v1/summary");
+  const [nowAt, lastIssuedAt, voidUntilAt] = await Promise.all([
+    chainTimeAt(context),
+    contracts.gate.lastIssuedAt(holder),
+    contracts.gate.voidUntilAt(account, holder),
+  ]);
+  const chosenAt = min(max(BigInt(apiAt), max(lastIssuedAt, voidUntilAt) + 1n), nowAt);
+  const issuedAt = BigInt(pinned(context, "issuedAt", chosenAt));
+  // A message that 0.8.0 has saved counts its months from its issue.
+  const fromAt = BigInt(pinned(context, "validFromAt", issuedAt === chosenAt ? nowAt : issuedAt));
+  return { issuedAt: String(issuedAt), expiresAt: String(addMonths(fromAt, monthCount)) };
+}
+
 /** Presents a credential that a KYC provider has signed, unless the gate has it already. */
 export async function planPresenting(
-  { contracts: { gate } }: ActionContext,
+  { contracts: { gate }, account }: ActionContext,
   credential: NonNullable<CredentialRequest["credential"]>,
   signature: string,
 ): Promise<Plan> {
-  const { holder, country, category, issuedAt, expiresAt } = credential;
+  const { holder, issuedAt } = credential;
+  demand(holder.toLowerCase() === account.toLowerCase(), "Credential_NotSigned", WORDS.isOthers(holder));
   const isPresented = (await gate.lastIssuedAt(holder)) === BigInt(issuedAt);
   const call = () => gate.present.populateTransaction(gateCredential(credential), signature);
   return {
     done: sentence("You presented your credential.", "資格証明を提示しました。"),
     steps: isPresented ? [] : [await stepOf(WORDS.present, call())],
-    effects: [
-      { label: WORDS.country, after: { en: countryName(country, "en"), ja: countryName(country, "ja") } },
-      { label: WORDS.category, after: WORDS[category] },
-      { label: WORDS.validUntil, after: time(BigInt(expiresAt)) },
-    ],
+    effects: credentialEffects(credential),
     warnings: [WORDS.isPublic],
     preview: { ...credential, mayReceive: await gate.canReceive(holder) },
     outcome: async () => ({ mayReceive: await gate.canReceive(holder) }),

@@ -4,15 +4,33 @@ import type { CalendarDate } from "../schemas/facilities.ts";
 import type { Lease } from "../schemas/leases.ts";
 import type { CoursePoint } from "../schemas/outcomes.ts";
 import type { EarlyExit } from "../schemas/pool.ts";
-import { boundLease, committedRent } from "./committedRent.ts";
+import { boundLease, committedRent, type BoundLease } from "./committedRent.ts";
 
 // Whether a facility's lessees can leave cheaply before its senior debt is repaid (docs/reference/methods.md).
 
+type LeaseIds = Pick<Lease, "leaseId" | "lotId">;
+type Debts = readonly Pick<CoursePoint, "at" | "classOwedAssets">[];
+type Calendar = readonly {
+  readonly dueAt: string;
+  readonly classes: readonly Pick<CalendarDate["classes"][number], "outstandingAssets">[];
+}[];
+
 /** The first exits of the leases whose fee is less than the rent that leaving saves. The greatest saving comes first. */
 export function cheapExitsOf(leases: readonly Lease[], nowAt: bigint) {
+  return cheapExitsAmong(
+    leases.map((lease) => ({ lease, bound: boundLease(lease) })),
+    nowAt,
+  );
+}
+
+/** The same for leases that were read from the chain. */
+export function cheapExitsAmong<Of extends LeaseIds>(
+  leases: readonly { lease: Of; bound: BoundLease }[],
+  nowAt: bigint,
+) {
   return leases
-    .flatMap((lease) => {
-      const { exit } = committedRent(boundLease(lease), nowAt);
+    .flatMap(({ lease, bound }) => {
+      const { exit } = committedRent(bound, nowAt);
       return exit?.isCheap === true ? [{ ...exit, lease, savedAssets: exit.cutAssets - exit.feeAssets }] : [];
     })
     .sort((one, other) => Number(other.savedAssets - one.savedAssets));
@@ -24,7 +42,7 @@ function lastRentPaidFromAt(exitAt: bigint, cutOffDayCount: number): bigint {
 }
 
 /** Each senior tranche's debt in the base scenario, once the last rent before an exit is paid out. */
-export function classOwedAtExit(course: readonly CoursePoint[], exitAt: bigint, cutOffDayCount: number): string[] {
+export function classOwedAtExit(course: Debts, exitAt: bigint, cutOffDayCount: number): string[] {
   const fromAt = lastRentPaidFromAt(exitAt, cutOffDayCount);
   return (course.find(({ at }) => BigInt(at) >= fromAt) ?? course.at(-1)!).classOwedAssets;
 }
@@ -35,10 +53,10 @@ export function classOwedAtExit(course: readonly CoursePoint[], exitAt: bigint, 
  * counts as not repaid.
  */
 export function earlyExitOf(
-  exits: ReturnType<typeof cheapExitsOf>,
-  calendar: readonly CalendarDate[],
+  exits: ReturnType<typeof cheapExitsAmong<LeaseIds>>,
+  calendar: Calendar,
   cutOffDayCount: number,
-  course?: readonly CoursePoint[],
+  course?: Debts,
 ): EarlyExit | undefined {
   const owedAt = (exitAt: bigint, feeAssets: bigint) => {
     const scheduledAssets = principalAfter(calendar, lastRentPaidFromAt(exitAt, cutOffDayCount));
@@ -62,7 +80,7 @@ export function earlyExitOf(
 }
 
 /** The scheduled senior principal after the first payment date from a time on; null if a tranche follows no schedule. */
-function principalAfter(calendar: readonly CalendarDate[], timeAt: bigint): bigint | null {
+function principalAfter(calendar: Calendar, timeAt: bigint): bigint | null {
   const date = calendar.find(({ dueAt }) => BigInt(dueAt) >= timeAt) ?? calendar.at(-1);
   const owed = date?.classes.slice(0, -1).map(({ outstandingAssets }) => outstandingAssets);
   return owed?.every((assets) => assets !== null) === true ? sum(owed.map(BigInt)) : null;

@@ -2,35 +2,25 @@ import { yieldToWorstOf } from "../../model/call/dealWorst.ts";
 import { callAtOf, NO_CALL } from "../../model/deal/closing.ts";
 import { OWNERSHIP_WORDS } from "../../model/deal/ownership.ts";
 import { vendorTieLines, vendorTiesOf } from "../../model/deal/vendorTies.ts";
-import { amountOf, costOf, drawsOf, raisedOf } from "../../model/dealFile.ts";
+import { amountOf, costOf, drawsOf, raisedOf, symbolOf } from "../../model/dealFile.ts";
 import { calendarOf, paymentAtOf } from "../../model/dealTerms.ts";
 import { budgetRowsOf } from "../../model/energy/budgetRows.ts";
-import type { EarlyExit, FacilityPool } from "../../schemas/pool.ts";
-import {
-  MAX_SUMMARY_LENGTH,
-  type LegalDocument,
-  type Prospectus,
-  type PublishedProspectus,
-} from "../../schemas/prospectus.ts";
-import { BUDGET_WORDS } from "../../wording/budgetWords.ts";
+import type { EarlyExit } from "../../schemas/pool.ts";
+import { MAX_SUMMARY_LENGTH, type LegalDocument, type Prospectus } from "../../schemas/prospectus.ts";
 import { earlyExitText } from "../../wording/earlyExit.ts";
-import { signProspectus } from "../../wording/papers/prospectus.ts";
-import { VENDOR_TIE_WORDS } from "../../wording/papers/vendorTies.ts";
+import { answerOr } from "../../protocol/contracts.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { printable } from "../../protocol/printable.ts";
 import { counted } from "../../protocol/plural.ts";
-import type { ActionContext, LateStep, Plan } from "../action.ts";
+import type { ActionContext, Plan } from "../action.ts";
 import { exitFormatterOf } from "../earlyExit.ts";
-import { sentence, time } from "../figures.ts";
-import { inCents, formatterOf } from "../operator/amounts.ts";
-import { documentEffects, listedDocuments } from "./documents.ts";
+import { fetchVersions, planVersion } from "../prospectuses.ts";
+import { listedDocuments } from "./documents.ts";
 import { differencesOf, inToken, type Dossier } from "./dossier.ts";
+import { findEarlyExit } from "./earlyExit.ts";
 
-export const PUBLISH = { en: "Publish the prospectus", ja: "目論見書を公開" };
-
-export async function versionCountOf({ api }: ActionContext, facility: string): Promise<number> {
-  const path = `v1/facilities/${facility}/prospectus`;
-  return (await api!.request<{ versions: PublishedProspectus[] }>("GET", path)).versions.length;
+export async function versionCountOf(context: ActionContext, facility: string): Promise<number> {
+  return (await fetchVersions(context, facility)).length;
 }
 
 /** The sponsor signs a first prospectus, which says what the deal file says. Later versions are its own files. */
@@ -44,53 +34,43 @@ export async function planProspectus(
     en: "This needs a facility that the issuer has created, and that has no prospectus yet. Publish a later version from a file of your own.",
     ja: "作成済みで、目論見書がまだない案件が必要です。次の版は、ご自身のファイルから公開してください。",
   });
+  await demandOwnFacility(context, dossier, facility);
   const documents = await listedDocuments(context, dossier, added);
   const budgets = budgetRowsOf(dossier.deal, dossier.lotIds, unit.decimalCount);
   const vendorTies = vendorTiesOf(dossier.deal, (assets) => inToken(dossier, assets));
-  const { earlyExit } = await context.api!.request<FacilityPool>("GET", `v1/facilities/${facility}/pool`);
   const prospectus = {
-    ...prospectusOf(dossier, earlyExit),
+    ...prospectusOf(dossier, await findEarlyExit(context, dossier)),
     ...(documents.length > 0 && { documents }),
     ...(budgets.length > 0 && { budgets }),
     ...(vendorTies.length > 0 && { vendorTies }),
   };
-  const { summary, gpus, uses, risks, dates } = prospectus;
-  const sign: LateStep = {
-    label: PUBLISH,
-    asks: "signature",
-    async run(signer) {
-      const signed = await signProspectus(signer, { chainId: context.deployment.chainId, facility }, prospectus);
-      await context.api!.request("POST", `v1/facilities/${facility}/prospectus`, signed);
-      return undefined;
-    },
-  };
-  const asSigned = (text: string) => ({ en: text, ja: text });
   const isKept = {
     en: "You sign these words, and they stay public.",
     ja: "この文面に署名します。文面は公開されたまま残ります。",
   };
-  return {
-    done: sentence("You signed and published the prospectus.", "目論見書に署名し、公開しました。"),
-    steps: [sign],
-    effects: [
-      { label: { en: "Summary", ja: "概要" }, after: summary },
-      ...vendorTieLines(dossier.deal).map((line) => ({
-        label: { en: VENDOR_TIE_WORDS.en.title, ja: VENDOR_TIE_WORDS.ja.title },
-        after: line,
-      })),
-      ...gpus.map(({ model, gpuCount, country }) => ({ label: asSigned(model), after: `${gpuCount}, ${country}` })),
-      ...uses.map(({ purpose, assets }) => ({ label: asSigned(purpose), after: inCents(BigInt(assets), unit) })),
-      ...risks.map(({ title, text }) => ({ label: asSigned(title), after: text })),
-      ...dates.map(({ what, at }) => ({ label: asSigned(what), after: time(BigInt(at)) })),
-      ...budgets.map((row) => ({
-        label: { en: BUDGET_WORDS.en.title, ja: BUDGET_WORDS.ja.title },
-        after: BUDGET_WORDS.en.row(row, (assets) => formatterOf(unit).amount(BigInt(assets))),
-      })),
-      ...documentEffects(documents),
-    ],
-    warnings: [...(await differencesOf(context, dossier)), isKept],
-    preview: { facility, prospectus },
+  const plan = planVersion(context, facility, prospectus, unit, vendorTieLines(dossier.deal));
+  return { ...plan, warnings: [...(await differencesOf(context, dossier)), isKept] };
+}
+
+/** The portal names an application's facility and lots. The chain knows the first by its symbol, and lists the others. */
+async function demandOwnFacility({ contracts }: ActionContext, dossier: Dossier, address: string): Promise<void> {
+  const { applicationId, deal, sponsor, lotIds } = dossier;
+  const facility = contracts.facility(address);
+  const hasLots = async () => {
+    const listedCount = Number(await answerOr(facility.listedCount(), 0n));
+    if (listedCount === 0) return true;
+    const areListed = await Promise.all(lotIds.map((lotId) => facility.isListed(lotId)));
+    return new Set(lotIds.map(BigInt)).size === listedCount && !areListed.includes(false);
   };
+  const isOwn =
+    (await contracts.facilities.isFacility(address)) &&
+    (await facility.sponsor()) === sponsor &&
+    (await contracts.classToken(await facility.classToken(0)).symbol()) === symbolOf(deal, 0, Number(applicationId)) &&
+    (await hasLots());
+  demand(isOwn, "Prospectus_OtherFacility", {
+    en: `On the chain, ${address} is not the facility of application ${applicationId} with the lots that the portal names. Nothing was signed. Tell the platform, or publish a prospectus from a file of your own.`,
+    ja: `チェーン上の${address}は、ポータルが示すロットを持つ申請${applicationId}の案件ではありません。署名は行われていません。プラットフォームに連絡するか、ご自身のファイルから目論見書を公開してください。`,
+  });
 }
 
 function prospectusOf(dossier: Dossier, earlyExit: EarlyExit | undefined): Prospectus {

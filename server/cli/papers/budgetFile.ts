@@ -4,9 +4,8 @@ import { Failure } from "../../base/failure.ts";
 import { amountOf, raisedOf } from "../../model/dealFile.ts";
 import { budgetRowsOf } from "../../model/energy/budgetRows.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
-import type { Facility } from "../../schemas/api.ts";
 import type { LotBudget } from "../../schemas/energy.ts";
-import { targetAssetsOf } from "../../wording/papers/prospectus.ts";
+import { targetAssetsOf, type Raise } from "../../wording/papers/prospectus.ts";
 import { readDealFile } from "../deploy/facilityDeal.ts";
 
 export interface BudgetOptions {
@@ -17,7 +16,7 @@ export interface BudgetOptions {
 /** The operating budget in a facility's deal file, for its prospectus; undefined if no file is named. */
 export async function readBudget(
   { budget: file, lots }: BudgetOptions,
-  facility: Facility,
+  facility: Raise,
   { registry }: Contracts,
 ): Promise<LotBudget[] | undefined> {
   const refusal = (message: string) => new Failure("Prospectus_BadBudget", message);

@@ -88,15 +88,21 @@ export async function signProspectus(
   return { prospectus, signature: await signer.signTypedData(prospectusDomain(place), struct.types, value) };
 }
 
+/** What a facility raises, and in which token. */
+export interface Raise extends Pick<Facility, "assetDecimalCount"> {
+  readonly classes: readonly { readonly targetAssets: string }[];
+  readonly assetSymbol?: string;
+}
+
 /** What all classes of a facility are to raise. */
-export function targetAssetsOf({ classes }: Pick<Facility, "classes">): bigint {
+export function targetAssetsOf({ classes }: Pick<Raise, "classes">): bigint {
   return classes.reduce((sum, { targetAssets }) => sum + BigInt(targetAssets), 0n);
 }
 
 /** Refuses a prospectus whose texts are not plain, or that does not say where all the money goes. */
 export function checkProspectus(
   { summary, gpus, uses, risks, dates, documents = [], budgets = [], vendorTies = [] }: Prospectus,
-  facility: Pick<Facility, "classes" | "assetDecimalCount">,
+  facility: Raise,
 ): void {
   demandPlainText(summary, "summary");
   for (const [part, rows] of Object.entries({ gpus, uses, risks, dates, budgets, vendorTies }))

@@ -1,7 +1,6 @@
 import { Type, type Static } from "typebox";
 import { Compile } from "typebox/compile";
 
-import type { Facility } from "../../schemas/api.ts";
 import {
   DOCUMENT_URL,
   ProspectusSchema,
@@ -16,7 +15,7 @@ import { strict } from "../../protocol/schemaTypes.ts";
 import { amountFault, amountIn } from "../typedAmount.ts";
 import { typedDayStart } from "../typedTime.ts";
 import { joinDocuments } from "./documents.ts";
-import { checkProspectus } from "./prospectus.ts";
+import { checkProspectus, type Raise } from "./prospectus.ts";
 
 // A prospectus as its sponsor writes it: JSON, with amounts in whole tokens and dates as in a calendar.
 
@@ -64,7 +63,7 @@ export interface BesideFile {
 /** Reads a version of a facility's prospectus. Throws a `FileFault` or a `Refusal` that names the place. */
 export function readProspectus(
   bytes: Uint8Array,
-  facility: Pick<Facility, "classes" | "assetDecimalCount"> & { readonly assetSymbol?: string },
+  facility: Raise,
   version: number,
   { last, added = [], budgets = last?.budgets }: BesideFile = {},
 ): Prospectus {

@@ -1,19 +1,16 @@
 import { Button, Group, NativeSelect, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
 import { useState } from "react";
 import { MAX_NOTE_LENGTH, type CredentialRequest, type GateFacts } from "../../../server/schemas/credentials.ts";
-import { addMonths } from "../../../server/protocol/calendar.ts";
-import { countryName } from "../../../server/wording/countries.ts";
-import { ActionButton, type Action } from "../../action/action.tsx";
-import { ask, tell, useAnswer, useList } from "../../api/api.tsx";
+import { ActionButton } from "../../action/action.tsx";
+import { planned } from "../../action/planned.tsx";
+import { tell, useAnswer, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
 import { When } from "../../components/When.tsx";
-import { timeText } from "../../format.ts";
-import { useLanguage, useWords } from "../../language.tsx";
+import { useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
-import { dealWords } from "../../words/deal.ts";
 import { useAttempt } from "../../action/useAttempt.ts";
 import { HolderFields, type HolderFacts } from "./HolderFields.tsx";
 import { permissionWords } from "./permissionWords.ts";
@@ -44,48 +41,17 @@ export function RequestsPart() {
 
 export function Request({ gate, request }: { gate: GateFacts; request: CredentialRequest }) {
   const words = useWords(permissionWords);
-  const deal = useWords(dealWords);
-  const { language } = useLanguage();
-  const { holder, provider, contact, country, category, requestedAt } = request;
+  const { holder, contact, country, category, requestedAt } = request;
   const { attempt, busyWith, failure } = useAttempt();
   const [facts, setFacts] = useState<HolderFacts>({ country, category });
   const [monthCount, setMonthCount] = useState(12);
   const [reason, setReason] = useState("");
 
-  const action: Action = {
-    title: words.sign,
-    async plan({ contracts, api }) {
-      const { signCredential } = await import("../../../server/wording/papers/credential.ts");
-      // The API checks the credential at its own newest block.
-      const issuedAt = (await ask("/v1/summary")).chainTimeAt;
-      const expiresAt = String(addMonths(BigInt(issuedAt), monthCount));
-      const credential = { ...facts, holder, provider, issuedAt, expiresAt };
-      return {
-        effects: [
-          { label: words.holder, after: <AddressText value={holder} /> },
-          { label: words.country, after: countryName(facts.country, language) },
-          { label: words.category, after: deal.category[facts.category] },
-          { label: words.expires, after: timeText(expiresAt, language, true) },
-        ],
-        summary: [`${words.holder}: ${holder}`],
-        warnings: [words.vouches],
-        done: {
-          en: "You signed the credential. Its holder presents it next.",
-          ja: "資格証明に署名しました。次は保有者が提示します。",
-        },
-        steps: [
-          {
-            label: words.sign,
-            asks: "signature",
-            async run(signer) {
-              await api.request("POST", "v1/credentials", await signCredential(signer, contracts.gate, credential));
-              return undefined;
-            },
-          },
-        ],
-      };
-    },
-  };
+  const action = planned(words.sign, async (context) => {
+    const { planCredential } = await import("../../../server/actions/credentials.ts");
+    const plan = await planCredential(context, { ...facts, holder }, monthCount);
+    return { ...plan, warnings: [{ en: permissionWords.en.vouches, ja: permissionWords.ja.vouches }] };
+  });
 
   return (
     <Stack className="surface" p="md" gap="sm" data-testid="request">

@@ -75,9 +75,7 @@ export function ProspectusSection({ facility }: { facility: Facility }) {
   return (
     <Section title={words.title} lead={answer.data?.versions[0] && words.lead}>
       {content}
-      {isSponsor && answer.data !== undefined && (
-        <PublishForm facility={facility} last={answer.data.versions[0]?.prospectus} />
-      )}
+      {isSponsor && answer.data !== undefined && <PublishForm facility={facility.address} />}
     </Section>
   );
 }
