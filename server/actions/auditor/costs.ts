@@ -1,5 +1,4 @@
 import { MAX_FINDINGS_LENGTH } from "../../schemas/papers.ts";
-import type { LotDetail } from "../../schemas/api.ts";
 import type { Opinion } from "../../protocol/auditStatement.ts";
 import {
   costsText,
@@ -16,6 +15,7 @@ import { counted } from "../../protocol/plural.ts";
 import type { ActionContext, Effect } from "../action.ts";
 import { figureText } from "../figures.ts";
 import { exact } from "../operator/amounts.ts";
+import { lotsOf } from "../pledged.ts";
 
 // Compares the invoices that an auditor hands in with the costs in the registry, for an attestation or a statement.
 
@@ -72,8 +72,8 @@ export async function findingsWithCosts(
   files: readonly InvoiceFile[],
 ): Promise<string> {
   const invoices = invoicesIn(context, files);
-  const pledged = await context.api!.list<LotDetail>("v1/lots", "after", { facility: subject });
-  const lotIds = new Set([...invoices.sums.keys(), ...pledged.map(({ lotId }) => BigInt(lotId))]);
+  const pledged = (await context.contracts.facilities.isFacility(subject)) ? await lotsOf(context, subject) : [];
+  const lotIds = new Set([...invoices.sums.keys(), ...pledged]);
   const checks: CostCheck[] = [];
   for (const lotId of [...lotIds].sort((a, b) => (a < b ? -1 : 1)))
     checks.push(await costCheckOf(context, invoices, lotId));

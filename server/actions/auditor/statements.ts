@@ -37,6 +37,10 @@ const WORDS = {
   adverse: { en: "Adverse", ja: "不適正" },
   disclaimer: { en: "Disclaimer", ja: "意見不表明" },
   head: { en: "Last report", ja: "最後の報告" },
+  uncheckedHead: {
+    en: "Your node did not give the last hour's report, so its hash is the portal's and was not checked.",
+    ja: "ノードから最後の時刻の報告を取得できなかったため、そのハッシュはポータルの値であり、確認されていません。",
+  },
   findingsHash: { en: "Hash of the findings", ja: "所見のハッシュ" },
   sign: { en: "Sign the statement", ja: "監査意見に署名" },
   send: { en: "Record it on the chain", ja: "チェーンに記録" },
@@ -66,7 +70,7 @@ export interface Stating {
   readonly subjectName: Figure;
   readonly fromEpoch: bigint;
   readonly toEpoch: bigint;
-  /** The hash of the last hour's report. Without it all blocks are searched, which a wallet's node may refuse. */
+  /** The hash of the last hour's report. It counts only if the node refuses to search for that report. */
   readonly headHash?: string | undefined;
   readonly opinion: Opinion;
   readonly findings: string;
@@ -80,12 +84,17 @@ export async function planStatement(context: ActionContext, stating: Stating): P
   const { statements } = contracts;
   const { subject, fromEpoch, toEpoch, opinion, findings } = stating;
   demand(fromEpoch <= toEpoch, "Config_Hours", WORDS.badHours);
+  const ownHash = await reportHashOf(context, toEpoch).catch((error: unknown) => {
+    const isUnreported = error instanceof Refusal && ["Statement_NoReport", "Telemetry_NotFiled"].includes(error.code);
+    if (isUnreported || stating.headHash === undefined) throw error;
+    return undefined;
+  });
   const statement = {
     auditor: account,
     subject,
     fromEpoch,
     toEpoch,
-    headHash: stating.headHash ?? (await reportHashOf(context, toEpoch)),
+    headHash: ownHash ?? stating.headHash!,
     findingsHash: keccakText(findings),
     opinion: BigInt(OPINIONS.indexOf(opinion)),
     signedAt: pinned(context, "signedAt", await chainTimeAt(context)),
@@ -141,6 +150,7 @@ export async function planStatement(context: ActionContext, stating: Stating): P
         { label: WORDS.findingsHash, after: statement.findingsHash },
       ),
     ],
+    warnings: ownHash === undefined ? [WORDS.uncheckedHead] : [],
     preview: { statementHash: hash, ...statement, opinion },
     outcome: () => ({ statementHash: hash }),
   };

@@ -6,6 +6,7 @@ import type { Statement } from "../../schemas/access.ts";
 import { MAX_FINDINGS_LENGTH } from "../../schemas/papers.ts";
 import type { Opinion } from "../../protocol/auditStatement.ts";
 import { utcText } from "../../protocol/calendar.ts";
+import { facilityNameOf } from "../../protocol/deal.ts";
 import { keccakText } from "../../protocol/keccak.ts";
 import { epochStartAt } from "../../protocol/units.ts";
 import { readBounded } from "../attest/boundedFiles.ts";
@@ -40,7 +41,7 @@ export async function recordStatement(context: VerbContext, options: StatementOp
   const subject =
     given === "telemetry" || given === "vault"
       ? deployment.addresses[given]
-      : (await facilityNamed(api, given)).address;
+      : await checkedFacility(context, (await facilityNamed(api, given)).address, given);
   const toEpoch = options.to ?? pinned(context, "toEpoch", await contracts.telemetry.lastEpoch());
   const fromEpoch = options.from ?? toEpoch - DAY_HOURS + 1n;
   const stating = { subject, subjectName: subject, fromEpoch, toEpoch, opinion, findings: written };
@@ -53,6 +54,19 @@ export async function recordStatement(context: VerbContext, options: StatementOp
   const added = findings.slice(written.trimEnd().length).trim().split("\n");
   if (!context.isJson) process.stdout.write(plainLines([...added, `the whole text is in ${file}`]));
   return await context.carryOut({ ...plan, preview: { ...plan.preview, file } });
+}
+
+/** The portal finds a facility by its name, and the chain must agree. */
+async function checkedFacility({ contracts }: VerbContext, address: string, given: string): Promise<string> {
+  if (address.toLowerCase() === given.toLowerCase()) return address;
+  const facility = contracts.facility(address);
+  const length = (await contracts.facilities.isFacility(address)) ? Number(await facility.classCount()) : 0;
+  const names = Array.from({ length }, async (_, at) => contracts.classToken(await facility.classToken(at)).name());
+  if (length > 0 && facilityNameOf(await Promise.all(names)).toLowerCase() === given.toLowerCase()) return address;
+  throw new Failure(
+    "Config_Facility",
+    "the portal gives this name to a contract that has another one on the chain; name the facility by its address",
+  );
 }
 
 export async function publishText(options: ApiOptions & { readonly findings: string }): Promise<VerbResult> {
