@@ -1,12 +1,13 @@
 import { getAddress } from "ethers";
 
-import { min, minus } from "../../protocol/bigints.ts";
+import { min, sum } from "../../protocol/bigints.ts";
 import type { LeaseDraft, LeaseTermsJson } from "../../protocol/leasing/drafts.ts";
 import { hashTerms, lapseAtOf, openingAssets, termsDigest } from "../../protocol/leaseTerms.ts";
 import { isSignedBy } from "../../protocol/signedBy.ts";
-import type { Domain } from "../../protocol/typed.ts";
+import { domainOf } from "../../protocol/typed.ts";
 import { chainTimeAt, type ActionContext, type CallStep } from "../action.ts";
 import { LEASE_CONTRACT } from "../operator/leases.ts";
+import { readSignatures, type SignedTerms } from "../operator/seenDrafts.ts";
 import { approvalSteps, type Holding } from "../stablecoin/wallet.ts";
 
 // A lessee's payments and the openings of its signed drafts draw on one allowance. So an approval for the lease contract
@@ -15,48 +16,62 @@ import { approvalSteps, type Holding } from "../stablecoin/wallet.ts";
 const UNLIMITED_ASSETS = 2n ** 255n;
 
 /**
- * Lets the lease contract take `assets` beside the `signedAssets` of the account's drafts. If those are not known, the
- * present allowance is kept for them, as far as the rest of the balance covers it.
+ * Lets the lease contract take a payment. An approval that is needed anyway adds to the allowance. Otherwise the payment
+ * leaves of it what the drafts need that this machine has signed or the portal lists.
  */
-export async function leaseApprovalSteps(
-  context: ActionContext,
-  held: Holding,
-  assets: bigint,
-  signedAssets?: bigint,
-): Promise<CallStep[]> {
-  const { leases } = context.deployment.addresses;
-  const allowedAssets = await context.contracts.classToken(held.token).allowance(context.account, leases);
+export async function paymentApprovalSteps(context: ActionContext, held: Holding, assets: bigint): Promise<CallStep[]> {
+  const allowedAssets = await readAllowance(context, held);
   if (assets === 0n || allowedAssets >= UNLIMITED_ASSETS) return [];
-  const keptAssets = signedAssets ?? min(allowedAssets, minus(held.units, assets));
-  return await approvalSteps(context, held, keptAssets + assets, leases, LEASE_CONTRACT);
+  if (allowedAssets < assets) return await approving(context, held, allowedAssets + assets);
+  // A payment needs neither a portal nor a sign-in.
+  const listed = await listSignedTerms(context, held.token).catch(() => []);
+  const signedAssets = await sumOpenable(context, [...(await readSignatures(context, held.token)), ...listed]);
+  return await approving(context, held, min(allowedAssets, signedAssets) + assets);
 }
 
-/**
- * What the account's other signed drafts in the token of `own` take when they are opened; undefined without a portal.
- * The portal only lists them. Each counts once, if its signature is the account's and the chain can still open it.
- */
-export async function sumOtherDrafts(
-  context: ActionContext,
-  domain: Domain,
-  own: LeaseTermsJson,
-): Promise<bigint | undefined> {
+/** Lets the lease contract open these terms beside the account's other signed drafts, which need `otherAssets`. */
+export async function openingApproval(context: ActionContext, held: Holding, terms: LeaseTermsJson) {
+  const assets = openingAssets(terms);
+  if (assets === 0n) return { steps: [], otherAssets: 0n };
+  const ownHash = hashTerms(terms);
+  const others = (await listSignedTerms(context, held.token)).filter(({ termsHash }) => termsHash !== ownHash);
+  const otherAssets =
+    context.api === undefined
+      ? min(await readAllowance(context, held), held.units)
+      : await sumOpenable(context, others);
+  return { steps: await approving(context, held, otherAssets + assets), otherAssets };
+}
+
+function readAllowance({ contracts, account, deployment }: ActionContext, { token }: Holding): Promise<bigint> {
+  return contracts.classToken(token).allowance(account, deployment.addresses.leases);
+}
+
+function approving(context: ActionContext, held: Holding, assets: bigint): Promise<CallStep[]> {
+  return approvalSteps(context, held, assets, context.deployment.addresses.leases, LEASE_CONTRACT);
+}
+
+/** Those of the portal's drafts in a token whose signature is the account's, and whose first day has not ended. */
+async function listSignedTerms(context: ActionContext, token: string): Promise<SignedTerms[]> {
   const { api, account, provider, contracts } = context;
-  if (api === undefined) return undefined;
-  const [drafts, nowAt] = await Promise.all([
-    api.list<LeaseDraft>("v1/lease-drafts", "before", { state: "Signed" }),
-    chainTimeAt(context),
-  ]);
   const isSame = (one: string, other: string) => one.toLowerCase() === other.toLowerCase();
-  const counted = new Set([hashTerms(own)]);
-  let assets = 0n;
-  for (const { terms, signature } of drafts) {
-    if (!isSame(terms.lessee, account) || !isSame(terms.asset, own.asset) || lapseAtOf(terms) <= nowAt) continue;
-    const termsHash = hashTerms(terms);
-    if (signature === null || counted.has(termsHash) || (await contracts.leases.leaseByTerms(termsHash)) !== 0n)
-      continue;
-    if (!(await isSignedBy(provider, getAddress(account), termsDigest(domain, terms), signature))) continue;
-    counted.add(termsHash);
-    assets += openingAssets(terms);
+  const listed = (await api?.list<LeaseDraft>("v1/lease-drafts", "before", { state: "Signed" })) ?? [];
+  const own = listed.filter(({ terms }) => isSame(terms.lessee, account) && isSame(terms.asset, token));
+  if (own.length === 0) return [];
+  const [domain, nowAt] = await Promise.all([contracts.leases.eip712Domain().then(domainOf), chainTimeAt(context)]);
+  const signed: SignedTerms[] = [];
+  for (const { terms, signature } of own) {
+    if (signature === null || lapseAtOf(terms) <= nowAt) continue;
+    const draftId = termsDigest(domain, terms);
+    if (await isSignedBy(provider, getAddress(account), draftId, signature))
+      signed.push({ draftId, termsHash: hashTerms(terms), assets: openingAssets(terms) });
   }
-  return assets;
+  return signed;
+}
+
+/** Terms count once, and only until they are opened or voided on the chain. */
+async function sumOpenable({ contracts }: ActionContext, signed: readonly SignedTerms[]): Promise<bigint> {
+  const amounts = [...new Map(signed.map(({ termsHash, assets }) => [termsHash, assets]))].map(
+    async ([termsHash, assets]) => ((await contracts.leases.leaseByTerms(termsHash)) === 0n ? assets : 0n),
+  );
+  return sum(await Promise.all(amounts));
 }

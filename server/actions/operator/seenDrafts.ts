@@ -1,5 +1,5 @@
 import type { LeaseDraft } from "../../protocol/leasing/drafts.ts";
-import { hashTerms, lapseAtOf } from "../../protocol/leaseTerms.ts";
+import { hashTerms, lapseAtOf, openingAssets } from "../../protocol/leaseTerms.ts";
 import type { ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
 import { isSeen, remember, seenUnder, unseen, type Facts, type Seen } from "../seen.ts";
@@ -11,9 +11,17 @@ import { exact, formatterOf, namedUnitOf } from "./amounts.ts";
 
 type Draft = Pick<LeaseDraft, "draftId" | "terms">;
 
+/** Terms that the account has signed as their lessee, with what their opening takes. */
+export interface SignedTerms {
+  readonly draftId: string;
+  readonly termsHash: string;
+  readonly assets: bigint;
+}
+
 const REMEDY = "Name the draft that you mean with --draft, by the id that was shown when it was drafted.";
 
 const nameOf = ({ terms }: Draft) => `draft of lot ${BigInt(terms.lotId)}`;
+const signaturesNameOf = (token: string) => `list of signed drafts in ${token}`;
 
 async function describeDraft(context: ActionContext, { draftId, terms }: Draft): Promise<Facts> {
   const { amount } = formatterOf(await namedUnitOf(context, terms.asset), "en", exact);
@@ -30,6 +38,20 @@ export async function rememberDraft(context: ActionContext, draft: Draft): Promi
   if (context.memory === undefined) return;
   const facts = { ...(await describeDraft(context, draft)), termsHash: hashTerms(draft.terms) };
   remember(context, nameOf(draft), facts, Number(lapseAtOf(draft.terms)));
+}
+
+export async function rememberSignature(context: ActionContext, draft: Draft): Promise<void> {
+  const { draftId, terms } = draft;
+  const facts = { draftId, termsHash: hashTerms(terms), assets: String(openingAssets(terms)) };
+  remember(context, signaturesNameOf(terms.asset), facts, Number(lapseAtOf(terms)));
+  await rememberDraft(context, draft);
+}
+
+/** The terms in a token that were signed on this machine, and whose first day has not ended. */
+export async function readSignatures(context: ActionContext, token: string): Promise<SignedTerms[]> {
+  return (await seenUnder(context, signaturesNameOf(token))).flatMap(({ draftId, termsHash, assets = "" }) =>
+    draftId && termsHash && /^\d+$/.test(assets) ? [{ draftId, termsHash, assets: BigInt(assets) }] : [],
+  );
 }
 
 export function forgetDraft({ memory }: ActionContext, draft: Draft): void {
