@@ -60,7 +60,13 @@ export type KeeperObstacle = keyof typeof KEEPER_OBSTACLES;
 
 /** The answer of the keeper's own /ready. */
 export const KeeperProbeSchema = Type.Object(
-  { ...Service, obstacle: orNull(oneOf(Object.keys(KEEPER_OBSTACLES) as KeeperObstacle[])) },
+  {
+    ...Service,
+    obstacle: orNull(oneOf(Object.keys(KEEPER_OBSTACLES) as KeeperObstacle[])),
+    facilities: Type.Optional(
+      Type.Array(Address, { description: "the facilities that it serves; a keeper of 0.8.0 or older does not say" }),
+    ),
+  },
   strict,
 );
 
