@@ -4,13 +4,12 @@ import { defineAction, stepOf } from "../../actions/action.ts";
 import { amountOf, optional, textField } from "../../actions/fields.ts";
 import { inCents } from "../../actions/operator/amounts.ts";
 import { receiverField } from "../../actions/quantities.ts";
+import { TEST_SYMBOL } from "../../deploy/parameters.ts";
 import { demand } from "../../protocol/refusal.ts";
 
 const TITLE = { en: "Mint test money", ja: "テスト資金を発行" };
 const BALANCE = { en: "Balance", ja: "残高" };
 const MINTING = new Interface(["function mint(address to, uint256 assets)"]);
-/** The symbol of the token that `deploy --asset test` makes. */
-export const TEST_SYMBOL = "tUSD";
 
 /** `rackbond invest mint`. The portal has no form for it, because its demo hands out test money by itself. */
 export const mint = defineAction({

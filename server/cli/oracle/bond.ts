@@ -13,7 +13,7 @@ import { CARD_FILE } from "../../oracle/folder.ts";
 import { verifyCardList, type OracleCard } from "../../protocol/oracleCards.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { withFolder } from "../folderOption.ts";
-import { TEST_SYMBOL } from "../invest/mint.ts";
+import { TEST_SYMBOL } from "../../deploy/parameters.ts";
 import { runSending, type VerbContext, type VerbStyle } from "../verb.ts";
 
 // `rackbond oracle bond`. Whoever sends a bond owns it, so it never comes from a key that lies on a server.

@@ -7,8 +7,8 @@ import { paceOf } from "../../chain/pace.ts";
 import { connectChain } from "../../chain/provider.ts";
 import type { SwitchingProvider } from "../../chain/rpc.ts";
 import { kindOf, reasonIn } from "../../protocol/nodeError.ts";
-import type { Finding } from "../checkLines.ts";
-import { spanText } from "../deploy/status/network.ts";
+import type { Finding } from "../../status/findings.ts";
+import { spanText } from "../../status/network.ts";
 
 // Measures how many blocks a node searches at a time, and what that costs an oracle. It only warns, because an oracle
 // works behind narrow ranges for as long as it keeps its database and its account has requests left.

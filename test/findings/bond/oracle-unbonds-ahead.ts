@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { shortOracleBondsOf } from "../../../server/cli/deploy/oracleBonds.ts";
+import { shortOracleBondsOf } from "../../../server/status/oracleBonds.ts";
 import { contractsAt } from "../../../server/protocol/contracts.ts";
 import { accepted } from "../../contracts/deal-file-world.ts";
 import { DAY } from "../../contracts/facility-world.ts";

@@ -5,9 +5,9 @@ import { expect } from "chai";
 import { Wallet, id } from "ethers";
 
 import { freePort } from "../../../server/base/freePort.ts";
-import type { CheckLine } from "../../../server/cli/checkLines.ts";
-import { readNetwork } from "../../../server/cli/deploy/status/network.ts";
-import { askOracle } from "../../../server/cli/deploy/status/oracles.ts";
+import type { CheckLine } from "../../../server/status/findings.ts";
+import { readNetwork } from "../../../server/status/network.ts";
+import { askOracle } from "../../../server/status/oracles.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { openCheckedNetwork, type CheckedNetwork } from "../../worlds/checkedNetwork.ts";
 import { runHere } from "../../worlds/commands.ts";

@@ -7,7 +7,7 @@ import { Wallet, id, parseEther, toQuantity } from "ethers";
 import { readCard } from "../../../server/base/cardFiles.ts";
 import { replaceFileSync } from "../../../server/base/disk.ts";
 import { freePort } from "../../../server/base/freePort.ts";
-import type { CheckLine } from "../../../server/cli/checkLines.ts";
+import type { CheckLine } from "../../../server/status/findings.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { signCard, type OracleCard } from "../../../server/protocol/oracleCards.ts";
 import { methodologyText } from "../../../server/protocol/telemetry/methodology.ts";

@@ -1,6 +1,6 @@
-import { cardsOfSigners, verifyCardList, type CardList } from "../../../protocol/oracleCards.ts";
-import { quorumCount } from "../../../protocol/telemetry/quorum.ts";
-import type { Finding } from "../../checkLines.ts";
+import { cardsOfSigners, verifyCardList, type CardList } from "../protocol/oracleCards.ts";
+import { quorumCount } from "../protocol/telemetry/quorum.ts";
+import type { Finding } from "./findings.ts";
 import { namesOf, type Firm, type Network } from "./network.ts";
 
 const REBUILD = "run `rackbond deploy oracles`, and give the new oracles.json to the API and to every oracle";

@@ -1,8 +1,8 @@
-import { codeOf, messageOf } from "../../../base/failure.ts";
-import { parseDeployment } from "../../../protocol/deployment.ts";
-import { plural } from "../../../protocol/plural.ts";
-import { ORACLE_STATUS_PATH, OracleStatusSchema, type OracleStatus, type PeerState } from "../../../schemas/status.ts";
-import type { Finding } from "../../checkLines.ts";
+import { codeOf, messageOf } from "../base/failure.ts";
+import { parseDeployment } from "../protocol/deployment.ts";
+import { plural } from "../protocol/plural.ts";
+import { ORACLE_STATUS_PATH, OracleStatusSchema, type OracleStatus, type PeerState } from "../schemas/status.ts";
+import type { Finding } from "./findings.ts";
 import { serverAt } from "./asking.ts";
 import {
   CLOCK_SEC,

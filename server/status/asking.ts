@@ -1,9 +1,9 @@
 import type { Static, TSchema } from "typebox";
 
-import { Failure } from "../../../base/failure.ts";
-import { ask, outboundUrl } from "../../../base/outbound.ts";
-import { MAX_CARD_LIST_BYTES } from "../../../protocol/oracleCards.ts";
-import { knownPartOf } from "../../../schemas/status.ts";
+import { Failure } from "../base/failure.ts";
+import { ask, outboundUrl } from "../base/outbound.ts";
+import { MAX_CARD_LIST_BYTES } from "../protocol/oracleCards.ts";
+import { knownPartOf } from "../schemas/status.ts";
 
 // One try of a request, limited in time and size. The server may be anybody's, so its answers are checked.
 

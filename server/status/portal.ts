@@ -1,10 +1,10 @@
 import { Type } from "typebox";
 
-import { messageOf } from "../../../base/failure.ts";
-import type { Deployment } from "../../../protocol/deployment.ts";
-import { EpochDetailSchema, EpochSchema, ReadySchema, type EpochDetail } from "../../../schemas/api.ts";
-import { KEEPER_OBSTACLES, type KeeperStatus } from "../../../schemas/status.ts";
-import type { Finding } from "../../checkLines.ts";
+import { messageOf } from "../base/failure.ts";
+import type { Deployment } from "../protocol/deployment.ts";
+import { EpochDetailSchema, EpochSchema, ReadySchema, type EpochDetail } from "../schemas/api.ts";
+import { KEEPER_OBSTACLES, type KeeperStatus } from "../schemas/status.ts";
+import type { Finding } from "./findings.ts";
 import type { Server } from "./asking.ts";
 import { isOfDeployment, lagText, type Network } from "./network.ts";
 

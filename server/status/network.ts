@@ -1,11 +1,11 @@
 import type { JsonRpcProvider } from "ethers";
 
-import { contractsAt, type Contracts } from "../../../protocol/contracts.ts";
-import type { Deployment } from "../../../protocol/deployment.ts";
-import { isLocalChain } from "../../../protocol/localChain.ts";
-import type { OracleCard } from "../../../protocol/oracleCards.ts";
-import { counted } from "../../../protocol/plural.ts";
-import type { Finding } from "../../checkLines.ts";
+import { contractsAt, type Contracts } from "../protocol/contracts.ts";
+import type { Deployment } from "../protocol/deployment.ts";
+import { isLocalChain } from "../protocol/localChain.ts";
+import type { OracleCard } from "../protocol/oracleCards.ts";
+import { counted } from "../protocol/plural.ts";
+import type { Finding } from "./findings.ts";
 
 // The chain as all checks see it.
 

@@ -1,12 +1,11 @@
-import { cardListBeside, readCardList } from "../../../base/cardFiles.ts";
-import { Failure, messageOf } from "../../../base/failure.ts";
-import { isPrivateHost } from "../../../base/outbound.ts";
-import { connectChain } from "../../../chain/provider.ts";
-import { parseDeployment, type Deployment } from "../../../protocol/deployment.ts";
-import { parseCardList, type CardList } from "../../../protocol/oracleCards.ts";
-import { KEEPER_STATUS_PATH, KeeperStatusSchema, type KeeperStatus } from "../../../schemas/status.ts";
-import { checked, printChecks, type CheckLine, type Finding } from "../../checkLines.ts";
-import { readDeployment } from "../../commandContext.ts";
+import { readCardList } from "../base/cardFiles.ts";
+import { Failure, messageOf } from "../base/failure.ts";
+import { isPrivateHost } from "../base/outbound.ts";
+import { connectChain } from "../chain/provider.ts";
+import { parseDeployment, type Deployment } from "../protocol/deployment.ts";
+import { parseCardList, type CardList } from "../protocol/oracleCards.ts";
+import { KEEPER_STATUS_PATH, KeeperStatusSchema, type KeeperStatus } from "../schemas/status.ts";
+import { checked, type CheckLine, type Finding } from "./findings.ts";
 import { TIMEOUT_MS, serverAt, type Server } from "./asking.ts";
 import { firmsOf } from "./cards.ts";
 import { bondFindings, gasFindings, readGasKeys, reportFindings, roleFinding, type GasKey } from "./contracts.ts";
@@ -15,12 +14,12 @@ import { chainFinding, isOfDeployment, readNetwork, type Network } from "./netwo
 import { askOracle, oracleFindings } from "./oracles.ts";
 import { keeperFinding, newestReportOf, portalAway, portalFinding, type NewestReport } from "./portal.ts";
 
-export interface StatusFlags {
+export interface Target {
   readonly api: string;
   readonly rpc: string;
-  readonly deployment?: string;
-  readonly allowPrivate?: boolean;
-  readonly json?: boolean;
+  readonly deployment?: Deployment | undefined;
+  readonly listFile?: string | undefined;
+  readonly allowPrivate?: boolean | undefined;
 }
 
 /** What a portal that answers has said. */
@@ -35,9 +34,9 @@ const SUBJECTS = ["Chain", "Oracles", "Reports", "Portal", "Keeper", "Bonds", "G
 type Subject = (typeof SUBJECTS)[number];
 type Checks = Partial<Record<Subject, () => Finding | Finding[] | Promise<Finding | Finding[]>>>;
 
-/** `rackbond deploy status`: says where a network stands. It only reads. */
-export async function status(flags: StatusFlags): Promise<void> {
-  const own = flags.deployment === undefined ? undefined : readDeployment(flags.deployment);
+/** Says where a network stands. It only reads. */
+export async function checkNetwork(flags: Target): Promise<CheckLine[]> {
+  const own = flags.deployment;
   const server = serverAt(flags.api, "--api", true);
   const checks: Checks = {};
   const differences: Finding[] = [];
@@ -68,7 +67,7 @@ export async function status(flags: StatusFlags): Promise<void> {
       const unchecked = (): Finding => ({ state: "warn", text, remedy: subject === "Chain" ? remedy : undefined });
       return checked(subject, checks[subject] ?? unchecked);
     });
-    printChecks((await Promise.all(lines)).flat(), flags.json === true);
+    return (await Promise.all(lines)).flat();
   } finally {
     provider?.destroy();
   }
@@ -93,9 +92,9 @@ async function askPortal(server: Server): Promise<PortalFacts> {
   return { server, keeper, newest, list: Array.isArray(cards) ? parseCardList({ cards }) : undefined };
 }
 
-async function networkChecks(flags: StatusFlags, network: Network, portal: PortalFacts | undefined): Promise<Checks> {
+async function networkChecks(flags: Target, network: Network, portal: PortalFacts | undefined): Promise<Checks> {
   // Operators get the portal's list, so the file's is read only in its absence.
-  const listFile = flags.deployment === undefined ? undefined : cardListBeside(flags.deployment);
+  const { listFile } = flags;
   const { firms, findings } = firmsOf(
     network,
     portal?.list ?? (listFile === undefined ? undefined : readCardList(listFile)),

@@ -1,6 +1,6 @@
-import type { Deployment } from "../../../protocol/deployment.ts";
-import type { Finding } from "../../checkLines.ts";
-import { findDifferences, type Difference } from "../../deploymentDifferences.ts";
+import type { Deployment } from "../protocol/deployment.ts";
+import type { Finding } from "./findings.ts";
+import { findDifferences, type Difference } from "./deploymentDifferences.ts";
 import { isSameAddress } from "./network.ts";
 
 const SHOWN_COUNT = 8;

@@ -1,18 +1,18 @@
 import { Type } from "typebox";
 
-import { gasFinding, readGasCosts, readGasRunway, type GasDuty, type GasRunway } from "../../../chain/gasRunway.ts";
-import { ROLES } from "../../../deploy/governance.ts";
-import { ZERO_BYTES32 } from "../../../protocol/bytes.ts";
-import { utcText } from "../../../protocol/calendar.ts";
-import { answerOr } from "../../../protocol/contracts.ts";
-import { counted } from "../../../protocol/plural.ts";
-import { Address, U64 } from "../../../protocol/schemaTypes.ts";
-import { epochEndAt } from "../../../protocol/units.ts";
-import type { Finding } from "../../checkLines.ts";
-import { TEST_SYMBOL } from "../../invest/mint.ts";
-import { shortOracleBondsOf } from "../oracleBonds.ts";
+import { gasFinding, readGasCosts, readGasRunway, type GasDuty, type GasRunway } from "../chain/gasRunway.ts";
+import { ROLES } from "../deploy/governance.ts";
+import { TEST_SYMBOL } from "../deploy/parameters.ts";
+import { ZERO_BYTES32 } from "../protocol/bytes.ts";
+import { utcText } from "../protocol/calendar.ts";
+import { answerOr } from "../protocol/contracts.ts";
+import { counted } from "../protocol/plural.ts";
+import { Address, U64 } from "../protocol/schemaTypes.ts";
+import { epochEndAt } from "../protocol/units.ts";
+import type { Finding } from "./findings.ts";
 import type { Server } from "./asking.ts";
 import { namesOf, spanText, type Firm, type Network } from "./network.ts";
+import { shortOracleBondsOf } from "./oracleBonds.ts";
 import type { NewestReport } from "./portal.ts";
 
 // What the chain says about reports, bonds, gas and roles.
