@@ -2,13 +2,12 @@ import { yieldToWorstOf } from "../../model/call/dealWorst.ts";
 import { callAtOf, NO_CALL } from "../../model/deal/closing.ts";
 import { OWNERSHIP_WORDS } from "../../model/deal/ownership.ts";
 import { vendorTieLines, vendorTiesOf } from "../../model/deal/vendorTies.ts";
-import { amountOf, costOf, drawsOf, raisedOf, symbolOf } from "../../model/dealFile.ts";
+import { amountOf, costOf, drawsOf, raisedOf } from "../../model/dealFile.ts";
 import { calendarOf, paymentAtOf } from "../../model/dealTerms.ts";
 import { budgetRowsOf } from "../../model/energy/budgetRows.ts";
 import type { EarlyExit } from "../../schemas/pool.ts";
 import { MAX_SUMMARY_LENGTH, type LegalDocument, type Prospectus } from "../../schemas/prospectus.ts";
 import { earlyExitText } from "../../wording/earlyExit.ts";
-import { answerOr } from "../../protocol/contracts.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { printable } from "../../protocol/printable.ts";
 import { counted } from "../../protocol/plural.ts";
@@ -34,7 +33,6 @@ export async function planProspectus(
     en: "This needs a facility that the issuer has created, and that has no prospectus yet. Publish a later version from a file of your own.",
     ja: "作成済みで、目論見書がまだない案件が必要です。次の版は、ご自身のファイルから公開してください。",
   });
-  await demandOwnFacility(context, dossier, facility);
   const documents = await listedDocuments(context, dossier, added);
   const budgets = budgetRowsOf(dossier.deal, dossier.lotIds, unit.decimalCount);
   const vendorTies = vendorTiesOf(dossier.deal, (assets) => inToken(dossier, assets));
@@ -50,27 +48,6 @@ export async function planProspectus(
   };
   const plan = planVersion(context, facility, prospectus, unit, vendorTieLines(dossier.deal));
   return { ...plan, warnings: [...(await differencesOf(context, dossier)), isKept] };
-}
-
-/** The portal names an application's facility and lots. The chain knows the first by its symbol, and lists the others. */
-async function demandOwnFacility({ contracts }: ActionContext, dossier: Dossier, address: string): Promise<void> {
-  const { applicationId, deal, sponsor, lotIds } = dossier;
-  const facility = contracts.facility(address);
-  const hasLots = async () => {
-    const listedCount = Number(await answerOr(facility.listedCount(), 0n));
-    if (listedCount === 0) return true;
-    const areListed = await Promise.all(lotIds.map((lotId) => facility.isListed(lotId)));
-    return new Set(lotIds.map(BigInt)).size === listedCount && !areListed.includes(false);
-  };
-  const isOwn =
-    (await contracts.facilities.isFacility(address)) &&
-    (await facility.sponsor()) === sponsor &&
-    (await contracts.classToken(await facility.classToken(0)).symbol()) === symbolOf(deal, 0, Number(applicationId)) &&
-    (await hasLots());
-  demand(isOwn, "Prospectus_OtherFacility", {
-    en: `On the chain, ${address} is not the facility of application ${applicationId} with the lots that the portal names. Nothing was signed. Tell the platform, or publish a prospectus from a file of your own.`,
-    ja: `チェーン上の${address}は、ポータルが示すロットを持つ申請${applicationId}の案件ではありません。署名は行われていません。プラットフォームに連絡するか、ご自身のファイルから目論見書を公開してください。`,
-  });
 }
 
 function prospectusOf(dossier: Dossier, earlyExit: EarlyExit | undefined): Prospectus {
