@@ -1,0 +1,55 @@
+import { FREE, LEASED } from "../../../worlds/market.ts";
+import { runForJson, type Market, type MarketCase } from "./market.ts";
+
+// The cases of drafts and leases. This file has no test. Bob is the lessee of the drafts.
+
+const drafting = (s: Market) => `--lot ${FREE} --lessee ${s.bob.address} --rent 14000 --months 36`;
+
+async function draftLease(s: Market): Promise<string> {
+  return (await runForJson(s, s.cast.operator, `operator lease draft ${drafting(s)}`))["draftId"]!;
+}
+
+async function signDraft(s: Market): Promise<string> {
+  const draftId = await draftLease(s);
+  await s.done(s.bob, `lessee sign --draft ${draftId}`);
+  return draftId;
+}
+
+export const LEASE_CASES: readonly MarketCase[] = [
+  { verbs: ["operator lease drafts", "lessee drafts"], only: "reads", prepare: (s) => ({ by: s.cast.operator }) },
+  { verbs: ["operator lease show"], only: "reads", prepare: (s) => ({ by: s.cast.operator, flags: "--lease 1" }) },
+  {
+    verbs: ["operator lease draft"],
+    only: "ignoresPortal",
+    prepare: (s) => ({ by: s.cast.operator, flags: drafting(s) }),
+  },
+  {
+    verbs: ["lessee sign", "operator lease sign"],
+    prepare: async (s) => ({ by: s.bob, flags: `--draft ${await draftLease(s)}` }),
+  },
+  {
+    verbs: ["lessee withdraw", "operator lease withdraw"],
+    always: /\.signedAt$/,
+    prepare: async (s) => ({ by: s.bob, flags: `--draft ${await signDraft(s)}` }),
+  },
+  {
+    verbs: ["operator lease open"],
+    when: "by lot",
+    always: /\.terms\.baseRentAssets$/,
+    async prepare(s) {
+      await signDraft(s);
+      return { by: s.cast.operator, flags: `--lot ${FREE}` };
+    },
+  },
+  {
+    verbs: ["operator lease open"],
+    when: "by draft",
+    prepare: async (s) => ({ by: s.cast.operator, flags: `--draft ${await signDraft(s)}` }),
+  },
+  {
+    verbs: ["lessee prepay"],
+    inputs: [],
+    only: "ignoresPortal",
+    prepare: (s) => ({ by: s.cast.lessees[0]!, flags: `--lease ${LEASED} --amount 100` }),
+  },
+];

@@ -1,0 +1,96 @@
+import type { Command } from "commander";
+
+// Takes from the real command tree what each verb that can sign may be handed by somebody else. This file has no test.
+
+const KEYS = /^--(gas-key|as|key|report-key)$/;
+const PLACE = /[<[].*(file|folder|url|source|program\b)/;
+/** The user's own node, deployment file and records, and the files that a verb writes. */
+const OWN = /^--(deployment|rpc|rpc-url|network|state|session|safe-file|out|save)$/;
+/** These name further sources of the device lists that `--api` serves, and one function reads them all. */
+const LIKE_API = ["--publish", "--oracles"];
+
+/** Each option or argument that names a file or a server, as "invest fill --order". */
+export function listInputs(command: Command, path: readonly string[] = []): string[] {
+  // An `--api` whose value is called `portal` never reaches its verb. It only supplies the deployment file.
+  const options = command.options.filter((one) => PLACE.test(one.flags) && one.attributeName() !== "portal");
+  const names = [
+    ...command.registeredArguments.map((one) => `<${one.name()}>`).filter((name) => PLACE.test(name)),
+    ...options.map(({ long }) => (LIKE_API.includes(long!) ? "--api" : long!)).filter((flag) => !OWN.test(flag)),
+  ];
+  const canSign = command.options.some(({ long }) => KEYS.test(long!));
+  return [
+    ...(canSign ? [...new Set(names)].map((name) => [...path, name].join(" ")) : []),
+    ...command.commands.flatMap((verb) => listInputs(verb, [...path, verb.name()])),
+  ];
+}
+
+/** The inputs that need no case, by their reason. */
+export const EXEMPT_INPUTS: Readonly<Record<string, readonly string[]>> = {
+  "The user writes the file, and it is the statement that the user means to sign.": [
+    "sponsor submit --deal",
+    "facility --deal",
+    "deploy facility --deal",
+    "prospectus --file",
+    "prospectus --budget",
+    "operator register --devices",
+    "operator swap --devices",
+    "operator hosts --devices",
+    "auditor inventory --list",
+    "auditor statement --findings",
+    "facility --seats",
+    "deploy facility --seats",
+    "deploy oracles --seats",
+    "deploy vault --seats",
+    "deploy faults --seats",
+    "deploy handover --seats",
+    "govern handover --seats",
+  ],
+  "The user vouches for the document, and signs its hash or the sums that it shows.": [
+    "sponsor submit --contracts",
+    "sponsor submit --documents",
+    "sponsor prospectus --documents",
+    "prospectus --documents",
+    "operator lease draft --contract",
+    "auditor inventory --invoices",
+    "auditor statement --invoices",
+    "dispute open --evidence",
+    "dispute answer --evidence",
+  ],
+  "It is only compared with what is signed, so it can do no more than stop the verb.": [
+    "lessee sign --contract",
+    "operator lease sign --contract",
+    "attest --others",
+  ],
+  "It holds the user's own keys, secrets or records.": [
+    "compute rent --folder",
+    "compute rent --identity",
+    "compute watch --folder",
+    "compute watch --identity",
+    "compute watch --alert",
+    "compute order --key",
+    "compute use --key",
+    "compute offer --host-key",
+    "compute bastion --host-key",
+    "power commit --windows",
+    "power uncommit --windows",
+    "power announce --client-secret-file",
+    "prove --folder",
+    "oracle bond --folder",
+  ],
+  "The address is typed by the user, and nothing that is read there is signed.": [
+    "profile --website",
+    "power announce --token-url",
+    "operator publish --api",
+    "attest --issuer",
+  ],
+  "The user names whose keys to trust, and the case of --tokens changes what these keys have signed.": [
+    "attest --jwks",
+  ],
+  "Each file is checked against a hash or a key on the chain, as test/server/cli/evidence.ts and prove.ts show.": [
+    "attest --files",
+    "prove --files",
+  ],
+};
+
+/** These verbs sign what their own machine measures or is set up with. */
+export const OWN_MACHINE_VERBS = ["agent", "oracle init"];
