@@ -6,12 +6,13 @@ import { marketsIn } from "../../actions/lending/markets.ts";
 import { Failure } from "../../base/failure.ts";
 import { inTurn } from "../../chain/events.ts";
 import { MARKET_CREATION, ROLES } from "../../deploy/governance.ts";
-import { GUARDED_LLTV_WAD } from "../../deploy/parameters.ts";
+import { GUARDED_LLTV_WAD, LLTV_WAD } from "../../deploy/parameters.ts";
 import { lacksCreationRole } from "../../older/marks.ts";
 import { answerOr, contractsAt, INTERFACES } from "../../protocol/contracts.ts";
 import { MissingHistory } from "../../protocol/history.ts";
+import { PERMITS, selectorOf } from "../../protocol/permits.ts";
+import { ADMIN_ROLE_ID } from "../../protocol/restricted.ts";
 import { allEvents, countEvents } from "../../protocol/systemEvents.ts";
-import { isGuarded } from "../../status/guarded.ts";
 import type { Governance, OfficeCall } from "./authority.ts";
 import { contractBy, officeFunctionOf } from "./names.ts";
 
@@ -36,6 +37,20 @@ export interface LendingReview {
   readonly unknownMarkets: readonly string[];
   /** Each reason against opening, with its remedy. */
   readonly faults: readonly string[];
+}
+
+/**
+ * Whether `deploy --guarded` made this deployment. An administrator can close the factory of any deployment, so that mark
+ * is enough only for the versions that enabled no lower LLTV.
+ */
+export async function isGuarded({ contracts: { authority, facilities, markets } }: Governance): Promise<boolean> {
+  const [roleId, hasLower, hasUsual] = await Promise.all([
+    authority.getTargetFunctionRole(facilities, selectorOf(PERMITS.CLOSED)),
+    markets.isLltvEnabled(GUARDED_LLTV_WAD),
+    markets.isLltvEnabled(LLTV_WAD),
+  ]);
+  const isClosed = roleId !== ADMIN_ROLE_ID;
+  return hasLower ? isClosed || !hasUsual : isClosed && (await lacksCreationRole(markets));
 }
 
 /** Reviews the lending of a guarded deployment. It searches all blocks for markets. */
