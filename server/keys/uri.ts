@@ -52,16 +52,20 @@ export function decoded(text: string, what: string): string {
 }
 
 /** The URI with the paths of its files resolved from a folder, so that it means the same in every working directory. */
-export function keyUriFrom(folder: string, uri: string): string {
+export function keyUriFrom(
+  folder: string,
+  uri: string,
+  locate: (folder: string, path: string) => string = resolve,
+): string {
   const [, start, place = "", query] = /^(\w+:)([^?]*)(?:\?(.*))?$/.exec(uri) ?? [];
   if (start === undefined) return uri;
-  const file = ["keystore:", "module:"].includes(start) && place !== "" ? resolve(folder, place) : place;
+  const file = ["keystore:", "module:"].includes(start) && place !== "" ? locate(folder, place) : place;
   if (file.includes("?"))
     throw new Failure("Config_Key", `a key's URI cannot name ${file}; use a folder without a question mark`);
   const options = query?.split("&").map((option) => {
     const [, name, path = ""] = /^([a-z]+-file=|pin-source=file:|module-path=(?=\.))(.+)$/.exec(option) ?? [];
     if (name === undefined) return option;
-    return `${name}${resolve(folder, decoded(path, "a key's URI")).replace(/[%&]/g, encodeURIComponent)}`;
+    return `${name}${locate(folder, decoded(path, "a key's URI")).replace(/[%&]/g, encodeURIComponent)}`;
   });
   return `${start}${file}${options === undefined ? "" : `?${options.join("&")}`}`;
 }

@@ -1,4 +1,15 @@
-import { globSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
@@ -51,6 +62,46 @@ describe("rackbond oracle init", () => {
     expect(cardIn()).to.include({ reportAddress, gasAddress, url, peerUrl: "https://moved.example.org" });
     expect(cardIn().issuedAt).to.be.above(card.issuedAt);
     expect(settings()).to.deep.equal(edited);
+  });
+
+  it("writes keystores with the field that Foundry reads", async () => {
+    await init(...FIRM, ...URLS);
+    await run(["operator", "key", "--out", "key.json", "--password-file", "key.password"]);
+    for (const file of ["oracle/keys/report.json", "oracle/keys/gas.json", "key.json"])
+      expect(JSON.parse(readFileSync(join(root, file), "utf8"))).to.have.keys("address", "id", "version", "crypto");
+  });
+
+  it("leaves a folder whose passwords can be systemd's credentials", async () => {
+    await init(...FIRM, ...URLS);
+    mkdirSync(join(root, "credentials"));
+    for (const name of ["report.password", "gas.password"]) {
+      renameSync(join(root, "oracle/keys", name), join(root, "credentials", name));
+      chmodSync(join(root, "credentials", name), 0o440);
+    }
+    const before = contents();
+    expect((await init()).said).to.contain("cannot read the password file");
+    const { code, said } = await run(["oracle", "init", "oracle"], {
+      CREDENTIALS_DIRECTORY: join(root, "credentials"),
+    });
+    expect(code, said).to.equal(0);
+    expect(contents()).to.deep.equal(before);
+  });
+
+  it("leaves a folder whose services warn of a field outside the sections", async () => {
+    await init(...FIRM, ...URLS);
+    const write = (json: object) => writeFileSync(join(root, "oracle/settings.json"), JSON.stringify(json));
+    const start = async () => (await run(["oracle", "--folder", "oracle"])).said;
+    expect(await start()).not.to.contain("warning");
+    write({ ...settings(), RACKBOND_MAX_FEE_GWEI: "CANARY", Keeper: {}, note: "", PGPASSFILE: "file" });
+    expect(await start())
+      .to.match(/warning: .*"RACKBOND_MAX_FEE_GWEI" is outside the sections.*section of its service/)
+      .and.match(/"Keeper" .*into the section "keeper"/)
+      .and.match(/"note" .*remove it/)
+      .and.match(/"PGPASSFILE" .*environment/)
+      .and.contain("deployment.json is missing")
+      .and.not.contain("CANARY");
+    write({ ...settings(), all: { NODE_EXTRA_CA_CERTS: "file" } });
+    expect(await start()).to.match(/"NODE_EXTRA_CA_CERTS" is not a setting; .*environment/);
   });
 
   it("leaves nothing behind when it refuses", async () => {
