@@ -1,6 +1,7 @@
 import { Type, type Static } from "typebox";
 import { Compile } from "typebox/compile";
 
+import { explainCertificate } from "../base/certificates.ts";
 import { Failure, messageOf } from "../base/failure.ts";
 import { ask, outboundUrl } from "../base/outbound.ts";
 import { printable } from "../protocol/printable.ts";
@@ -111,6 +112,7 @@ export function openQuery({ url, authorization, authorities, tenant }: Prometheu
       },
     ).catch((error: unknown) => {
       if (!(error instanceof Failure) || error.code !== "Url_NoAnswer") throw error;
+      if (explainCertificate(error.cause) !== undefined) throw new Failure("Prometheus_NoAnswer", error.message);
       throw new Failure("Prometheus_NoAnswer", `${error.message}; check the address, and that Prometheus is running`);
     });
     const text = body.toString("utf8");

@@ -44,6 +44,7 @@ export function auditFailureOf(error: unknown, method: string): unknown {
   if (error instanceof Unreachable) {
     const { fault, where, why } = error;
     if (fault === "silent") return new Failure("Url_NoAnswer", `${where}: ${why}; check the node and its address`);
+    if (fault === "untrusted") return new Failure("Url_NoAnswer", `${where}: ${why}`);
     if (fault === "tooLong")
       return new Failure(
         "Url_TooLong",

@@ -43,7 +43,9 @@ function withHostsOnly(text: string): string {
 
 function exitCodeOf(error: unknown): number {
   if (error instanceof Error && "exitCode" in error) return error.exitCode === 0 ? 0 : EXIT.wrongUse; // commander said why
-  process.stderr.write(`rackbond: ${messageOf(error)}\n`);
+  // A failure that the API may show to anybody keeps its private details in its cause.
+  const details = error instanceof Failure && typeof error.cause === "string" ? ` (${error.cause})` : "";
+  process.stderr.write(`rackbond: ${messageOf(error)}${details}\n`);
   return error instanceof Failure && error.code.startsWith("Config_") ? EXIT.wrongUse : EXIT.refused;
 }
 

@@ -3,6 +3,7 @@ import { domainToASCII } from "node:url";
 
 import { createTransport } from "nodemailer";
 
+import { explainCertificate } from "../base/certificates.ts";
 import { Failure, codeOf, messageOf } from "../base/failure.ts";
 import { isOwnHost } from "../base/outbound.ts";
 import { bodyOf, titleOf, type Letter } from "./notice.ts";
@@ -66,6 +67,8 @@ export function mailRecipient(to: string, server: MailServer, limitMs = DELIVERY
     }, limitMs);
     const outcome = Promise.race([sending, late.promise]).finally(() => clearTimeout(timer));
     await outcome.catch((error: unknown) => {
+      const certificate = explainCertificate(error);
+      if (certificate !== undefined) throw new Error(`the mail server ${host}: ${certificate}`, { cause: error });
       const isForGood = ((error as { responseCode?: number }).responseCode ?? 0) >= 500;
       throw codeOf(error) === "EMESSAGE" && isForGood ? new MessageRefused(messageOf(error)) : error;
     });

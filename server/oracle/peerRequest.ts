@@ -5,6 +5,7 @@ import type { Socket } from "node:net";
 import { addAbortSignal, pipeline } from "node:stream";
 import { constants, createZstdDecompress } from "node:zlib";
 
+import { explainCertificate } from "../base/certificates.ts";
 import { Failure, messageOf } from "../base/failure.ts";
 import { inSlices } from "../base/inSlices.ts";
 import { checkedLookup, demandNodeProxy } from "../base/outbound.ts";
@@ -69,6 +70,8 @@ export async function askPeer(asked: PeerRequest): Promise<AsyncIterable<Uint8Ar
 
   const [response] = (await once(request, "response", { signal }).catch((error: unknown) => {
     if (error instanceof Failure) throw error;
+    const certificate = explainCertificate(error);
+    if (certificate !== undefined) throw new Failure("Peer_Unreachable", `${base}: ${certificate}`);
     throw new Failure(
       "Peer_Unreachable",
       `the oracle ${base} does not answer: ${messageOf(signal.reason ?? error)}; check that it runs, and its address in its card or in RACKBOND_PEERS`,
