@@ -1,6 +1,7 @@
 import type { Hex } from "../protocol/bytes.ts";
 import type { Json } from "../protocol/eventJson.ts";
 import type { Db } from "../store/db.ts";
+import { fitToEncoding } from "../store/encoding.ts";
 import { bytes } from "../store/queries.ts";
 import { eventSql } from "./eventFields.ts";
 
@@ -127,7 +128,10 @@ export async function insertEvents(db: Db, events: readonly EventRow[]): Promise
       events.map(({ address }) => address),
       events.map(({ contract }) => contract),
       events.map(({ name }) => name),
-      events.map(({ args }) => JSON.stringify(args)),
+      await fitToEncoding(
+        db,
+        events.map(({ args }) => JSON.stringify(args)),
+      ),
       events.map(({ txIndex }) => txIndex ?? null),
       events.map(({ logData }) => (logData === undefined ? null : bytes(logData))),
     ],

@@ -1,3 +1,4 @@
+import { Failure, codeOf } from "../base/failure.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import type { Db, Transact } from "../store/db.ts";
 import { forgetAll, headBlock, lockBlocks } from "./events.ts";
@@ -32,6 +33,7 @@ export interface Rebuilt {
 }
 
 const SCHEMA = "rebuilding";
+const NO_RIGHT = "42501";
 const EVENT = "block, log_index, tx_hash, address, contract, name, args";
 const PLACED = `${EVENT}, (select b.hash from SCHEMA.blocks b where b.number = e.block) block_hash`;
 
@@ -40,9 +42,9 @@ const LOCK = 7_204_113_907n;
 
 export async function rebuild(options: RebuildOptions): Promise<Rebuilt> {
   const { transaction } = options.store;
-  await transaction(open);
+  const ownPath = await transaction(open);
   try {
-    const aside = storeAside(transaction);
+    const aside = storeAside(transaction, ownPath);
     const follower = startFollower({
       store: aside,
       provider: reported(options),
@@ -56,20 +58,30 @@ export async function rebuild(options: RebuildOptions): Promise<Rebuilt> {
   }
 }
 
-async function open(tx: Db): Promise<void> {
+/** Makes the second schema, and returns the search path of the first. */
+async function open(tx: Db): Promise<string> {
   await tx.query("select pg_advisory_xact_lock($1)", [LOCK]);
   await tx.query(`drop schema if exists ${SCHEMA} cascade`); // left over from an interrupted rebuild
-  await tx.query(`create schema ${SCHEMA}`);
-  await tx.query(`create table ${SCHEMA}.blocks (like public.blocks including all)`);
-  await tx.query(`create table ${SCHEMA}.events (like public.events including all)`);
+  await tx.query(`create schema ${SCHEMA}`).catch((error: unknown) => {
+    if (codeOf(error) !== NO_RIGHT) throw error;
+    throw new Failure(
+      "Store_NoRight",
+      "the database's user may not create the schema for a rebuild; ask its owner to run: grant create on database NAME to USER",
+      { cause: error },
+    );
+  });
+  await tx.query(`create table ${SCHEMA}.blocks (like blocks including all)`);
+  await tx.query(`create table ${SCHEMA}.events (like events including all)`);
   await tx.query(`alter table ${SCHEMA}.events add foreign key (block) references ${SCHEMA}.blocks on delete cascade`);
+  const { rows } = await tx.query<{ search_path: string }>("show search_path");
+  return rows[0]!.search_path;
 }
 
 /** A store that reads and writes blocks and events in the second schema. */
-function storeAside(transaction: Transact): Pick<Store, "db" | "transaction"> {
+function storeAside(transaction: Transact, ownPath: string): Pick<Store, "db" | "transaction"> {
   const within: Transact = (work) =>
     transaction(async (tx) => {
-      await tx.query(`set local search_path to ${SCHEMA}, public`);
+      await tx.query(`set local search_path to ${SCHEMA}, ${ownPath}`);
       return await work(tx);
     });
   const db: Db = { query: (text, values) => within((tx) => tx.query(text, values)) };
@@ -95,8 +107,8 @@ async function compareAndReplace(tx: Db, isDry: boolean): Promise<Rebuilt> {
   const { rows: heads } = await tx.query<{ number: bigint }>(`select max(number) number from ${SCHEMA}.blocks`);
   const head = heads[0]?.number ?? 0n;
   const until = kept === undefined || kept.number < head ? (kept?.number ?? -1n) : head;
-  const placed = (schema: string) =>
-    `select ${PLACED.replace("SCHEMA", schema)} from ${schema}.events e where e.block <= $1`;
+  const placed = (prefix: string) =>
+    `select ${PLACED.replace("SCHEMA.", prefix)} from ${prefix}events e where e.block <= $1`;
   const only = async (one: string, other: string) => {
     const { rows } = await tx.query<{ count: bigint }>(
       `select count(*) count from (${placed(one)} except ${placed(other)}) d`,
@@ -104,8 +116,8 @@ async function compareAndReplace(tx: Db, isDry: boolean): Promise<Rebuilt> {
     );
     return Number(rows[0]?.count ?? 0n);
   };
-  const missingCount = await only(SCHEMA, "public");
-  const strayCount = await only("public", SCHEMA);
+  const missingCount = await only(`${SCHEMA}.`, "");
+  const strayCount = await only("", `${SCHEMA}.`);
   const { rows: counts } = await tx.query<{ count: bigint }>(`select count(*) count from ${SCHEMA}.events`);
   // If nothing differs and newer blocks were stored meanwhile, the old events stay: the new ones lack those blocks. If
   // something differs, they are replaced, and the follower reads the newer blocks again.
@@ -114,12 +126,12 @@ async function compareAndReplace(tx: Db, isDry: boolean): Promise<Rebuilt> {
   const isReplaced = !isDry && (differenceCount > 0 || kept === undefined || kept.number <= head);
   if (isReplaced) {
     await forgetAll(tx); // the triggers then rebuild the sums from zero
-    await tx.query(`insert into public.blocks select * from ${SCHEMA}.blocks`);
-    await tx.query(`insert into public.events select * from ${SCHEMA}.events`);
+    await tx.query(`insert into blocks select * from ${SCHEMA}.blocks`);
+    await tx.query(`insert into events select * from ${SCHEMA}.events`);
   } else if (!isDry) {
     // Versions up to 0.4.0 did not store these two columns.
     await tx.query(
-      `update public.events e set tx_index = n.tx_index, log_data = n.log_data from ${SCHEMA}.events n
+      `update events e set tx_index = n.tx_index, log_data = n.log_data from ${SCHEMA}.events n
        where e.tx_index is null and e.block = n.block and e.log_index = n.log_index`,
     );
   }
@@ -136,8 +148,8 @@ async function compareAndReplace(tx: Db, isDry: boolean): Promise<Rebuilt> {
 /** How many of the sums that triggers keep differ from the events that are stored. */
 async function countWrongSums(tx: Db): Promise<number> {
   const differing = (sums: string, key: string, isEmpty: string) =>
-    `select ${key} from ((select * from public.${sums} except select * from public.${sums}_of_events)
-       union all (select * from public.${sums}_of_events except select * from public.${sums})) d where not (${isEmpty})`;
+    `select ${key} from ((select * from ${sums} except select * from ${sums}_of_events)
+       union all (select * from ${sums}_of_events except select * from ${sums})) d where not (${isEmpty})`;
   const { rows } = await tx.query<{ count: bigint }>(
     `select (select count(*) from (${differing("class_balances", "distinct token, account", "shares = 0")}) b)
        + (select count(*) from (${differing(

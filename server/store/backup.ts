@@ -112,6 +112,13 @@ function escaped(separator: string): string {
   return `\\u${separator.charCodeAt(0).toString(16)}`;
 }
 
+/** A database in SQL_ASCII takes these characters, but not their escapes. */
+function restoreSeparators(json: string): string {
+  return json.replace(/\\\\|\\u202[89]/g, (found) =>
+    found.length === 2 ? found : (JSON.parse(`"${found}"`) as string),
+  );
+}
+
 /** Adds the rows that the database lacks, all or none, and returns their number. */
 export function restoreRows(store: Store, folder: string): Promise<number> {
   const damaged = (why: string) =>
@@ -128,7 +135,7 @@ export function restoreRows(store: Store, folder: string): Promise<number> {
       const [table = ""] = line.split(" ", 1);
       const insert = inserts.get(table);
       if (insert === undefined) throw damaged(`has no row in line ${lineCount}`);
-      const { rows } = await tx.query(insert, [line.slice(table.length)]).catch((error: unknown) => {
+      const { rows } = await tx.query(insert, [restoreSeparators(line.slice(table.length))]).catch((error: unknown) => {
         throw damaged(`has a row in line ${lineCount} that the database refuses (${messageOf(error)})`);
       });
       addedCount += rows.length;

@@ -7,7 +7,7 @@ import { openFiles } from "../../../server/store/files.ts";
 import { startFollower, type Follower } from "../../../server/chain/follow.ts";
 import { draftsBefore, insertDraft } from "../../../server/readmodel/lease/drafts.ts";
 import { rebuild } from "../../../server/chain/rebuild.ts";
-import type { Store } from "../../../server/store/store.ts";
+import { openStore, type Store } from "../../../server/store/store.ts";
 import type { LeaseTermsJson } from "../../../server/protocol/leasing/drafts.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
@@ -15,7 +15,7 @@ import { PRICINGS } from "../../../server/protocol/lease.ts";
 import { termsDigest } from "../../../server/protocol/leaseTerms.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
 import { START_AT, advanceTo, startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
-import { openStoreIn } from "../../worlds/database.ts";
+import { openStoreIn, storeIn } from "../../worlds/database.ts";
 import { runHere } from "../../worlds/commands.ts";
 
 /** Terms as an event has them: every integer a decimal string. */
@@ -93,6 +93,15 @@ describe("rebuild", () => {
     expect(await answers()).to.deep.equal(live);
     await follower.catchUp();
     expect(follower.isCurrent()).to.equal(true);
+  });
+
+  it("works on tables in another schema than public", async () => {
+    const { dataDir, databaseUrl } = await storeIn(join(world.folder, "other"));
+    const first = await openStore({ dataDir, databaseUrl });
+    await first.db.query("alter schema public rename to firm").finally(() => first.close());
+    const other = await openStore({ dataDir, databaseUrl: `${databaseUrl}?options=-csearch_path%3Dfirm` });
+    const done = rebuild({ store: other, provider: world.provider, deployment: world.deployment });
+    expect(await done.finally(() => other.close())).to.include({ isReplaced: true });
   });
 
   it("reports and repairs lost events and events that were never on the chain; a dry run changes nothing", async () => {
