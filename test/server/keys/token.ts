@@ -8,7 +8,7 @@ import { expect } from "chai";
 import { isSignedBy, keyOf } from "../../../server/attestation/nodekey.ts";
 import { scaledMs } from "../../../server/base/timeLimit.ts";
 import { openNodeSigner } from "../../../server/keys/nodeSigner.ts";
-import { loadPkcs11, type Library } from "../../../server/keys/pkcs11Library.ts";
+import { loadPkcs11, type Handle, type Library } from "../../../server/keys/pkcs11Library.ts";
 import { openSigner } from "../../../server/keys/signer.ts";
 import { PRODUCTION, failureOf, keyFolder, signerOf } from "./bench.ts";
 import { needs } from "../../needs.ts";
@@ -81,6 +81,28 @@ describe("keys in a PKCS#11 token (SoftHSM2)", function () {
     expect(byId.address).to.equal(signer.address);
     await Promise.all([signer.close(), byId.close()]);
   });
+
+  for (const [token, refusedFlag, code] of [
+    ["has no read-only sessions, as AWS CloudHSM", 0, "CKR_FUNCTION_FAILED"],
+    ["is write-protected", 2, "CKR_TOKEN_WRITE_PROTECTED"],
+  ] as const)
+    it(`a key signs on a token that ${token}, also after its session was lost`, async () => {
+      const library = await loadPkcs11();
+      const shared = library.PKCS11.prototype as { C_OpenSession: (slot: Handle, flags: number) => Handle };
+      const open = shared.C_OpenSession;
+      shared.C_OpenSession = function (asked, flags) {
+        if ((flags & library.CKF_RW_SESSION) === refusedFlag) throw new Error(code);
+        return open.call(this, asked, flags);
+      };
+      try {
+        const signer = await openSigner(uri("token=oracle;object=report"), PRODUCTION);
+        module().api.C_CloseAllSessions(module().slot);
+        expect(signerOf(PREIMAGE, await signer.sign(PREIMAGE))).to.equal(signer.address);
+        await signer.close();
+      } finally {
+        shared.C_OpenSession = open;
+      }
+    });
 
   it("signatures asked for at once are all made", async () => {
     const signer = await openSigner(uri("token=oracle;object=report"), PRODUCTION);
