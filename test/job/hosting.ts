@@ -336,6 +336,14 @@ describe("hosting", function () {
       expect(probed).to.deep.equal(["peers", "http", "http"]);
     });
 
+    it("have no budget for the API, whose replicas can leave their node only together", () => {
+      const budgets = manifestsOf("--set", "api.replicas=2,intake.replicas=2,objects.enabled=true")
+        .filter(({ kind }) => kind === "PodDisruptionBudget")
+        .map(({ metadata }) => metadata.name);
+      const intakes = [0, 1, 2, 3].map((index) => `rackbond-oracle-${index}-intake`);
+      expect(budgets).to.have.members(["rackbond-oracle-0", ...intakes]);
+    });
+
     it("are refused with one key twice, or without all signers", () => {
       expect(() => manifestsOf(...oracles({ secret: "a" }, { secret: "a" }, other, other))).to.throw(
         "must not run twice",
