@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
+import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -56,6 +57,8 @@ describe("the example of a proxy with TLS", function () {
     ports = { public: await freePort(), peers: await freePort() };
     const own = {
       "  log /dev/log local0\n  user haproxy\n  group haproxy\n": "",
+      "maxconn 8000": "maxconn 80",
+      "gt 4000": "gt 40",
       "/etc/haproxy/certs": join(folder, "certs"),
       "bind :443": `bind 127.0.0.1:${ports.public}`,
       "bind :8443": `bind 127.0.0.1:${ports.peers}`,
@@ -69,7 +72,7 @@ describe("the example of a proxy with TLS", function () {
       settings = settings.replaceAll(example, value);
     }
     writeFileSync(join(folder, "haproxy.cfg"), settings);
-    const proxy = launch([HAPROXY, "-db", "-n", "100", "-f", join(folder, "haproxy.cfg")]);
+    const proxy = launch([HAPROXY, "-db", "-n", "700", "-f", join(folder, "haproxy.cfg")]);
     closing.add(proxy.stop);
     await proxy.ready(async () => (await statusOf(PORTAL, "/health")) === 200);
   });
@@ -81,6 +84,24 @@ describe("the example of a proxy with TLS", function () {
     expect(await statusOf(ORACLE, "/peer/v1/inventory/1", { port: ports.peers })).to.equal(401);
     expect(await statusOf(ORACLE, "/peer/v1/inventory/1")).to.equal(404);
   });
+
+  for (const [name, connectionCount] of [
+    ["peers", 500],
+    ["public", 80],
+  ] as const)
+    it(`answers at the ${name} port while another address opens all its connections`, async function () {
+      this.timeout(10_000);
+      const port = ports[name];
+      const idle = Array.from({ length: connectionCount }, () =>
+        connect({ host: "127.0.0.1", port, localAddress: "127.0.0.2" }).on("error", () => {}),
+      );
+      try {
+        await Promise.allSettled(idle.map((socket) => once(socket, "connect")));
+        expect(await statusOf(ORACLE, "/health", { port })).to.equal(200);
+      } finally {
+        for (const socket of idle) socket.destroy();
+      }
+    });
 
   it("closes the servers' metrics however the path is written, but not those of lots", async () => {
     for (const host of [ORACLE, PORTAL])
