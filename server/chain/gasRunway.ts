@@ -1,9 +1,10 @@
-import { formatEther, type JsonRpcProvider } from "ethers";
+import { concat, formatEther, id, type JsonRpcProvider } from "ethers";
 
 import type { Telemetry } from "../../types/telemetry/Telemetry.ts";
 import { Failure } from "../base/failure.ts";
 import { filingAt } from "../protocol/filingAt.ts";
 import { counted } from "../protocol/plural.ts";
+import { readDataFee } from "./dataFee.ts";
 
 // For how long a gas key can still pay. Checks, logs, metrics and notices all use this estimate.
 
@@ -12,11 +13,16 @@ export type GasDuty = "oracle" | "keeper";
 /**
  * The gas of an hour, by "A month's cost" in docs/guide/running/networks.md under Amsterdam. An oracle is assumed to
  * send every report. A node takes a transaction only if the key can pay its whole limit, so `limitGas` is never spent.
+ * The bytes are those of the hour's transactions, rounded up. A report also repeats the one before it.
  */
 const NEEDS = {
-  oracle: { hourGas: 175_000n, lotHourGas: 16_000n, limitGas: 450_000n },
-  keeper: { hourGas: 60_000n, lotHourGas: 30_000n, limitGas: 2_000_000n },
+  oracle: { hourGas: 175_000n, lotHourGas: 16_000n, limitGas: 450_000n, hourBytes: 1_000n, lotHourBytes: 256n },
+  keeper: { hourGas: 60_000n, lotHourGas: 30_000n, limitGas: 2_000_000n, hourBytes: 50n, lotHourBytes: 25n },
 } as const;
+
+/** The data fee is that of compressed bytes, so it is asked for a sample that does not compress. */
+const SAMPLE_BYTES = 1_024;
+const makeSample = () => concat(Array.from({ length: SAMPLE_BYTES / 32 }, (_, index) => id(String(index))));
 
 /** Below this, somebody is warned. It outlasts a weekend. */
 export const LOW_HOUR_COUNT = 72;
@@ -31,6 +37,8 @@ export interface GasCosts {
   readonly priceWei: bigint;
   /** What a transaction offers at most for a unit of gas. */
   readonly offerWei: bigint;
+  /** What an OP Stack chain asks besides the gas, for a byte of a transaction. */
+  readonly byteWei: bigint;
   readonly lotCount: bigint;
 }
 
@@ -46,7 +54,7 @@ export interface GasRunway {
  * Before there is a deployment, leave the contracts out. One lot is assumed then, and before the first report.
  */
 export async function readGasCosts(
-  provider: Pick<JsonRpcProvider, "getFeeData">,
+  provider: Pick<JsonRpcProvider, "getFeeData" | "call">,
   registry?: { lotCount(): Promise<bigint> },
   telemetry?: Telemetry,
 ): Promise<GasCosts> {
@@ -61,7 +69,8 @@ export async function readGasCosts(
       : await countReportedLots(telemetry).catch(() => registeredCount);
   const priceWei = gasPrice ?? maxFeePerGas;
   if (priceWei === null) throw new Failure("Chain_NoGasPrice", "the node names no price of gas; use another node");
-  return { priceWei, offerWei: maxFeePerGas ?? priceWei, lotCount: lotCount > 1n ? lotCount : 1n };
+  const byteWei = (await readDataFee(provider, makeSample())) / BigInt(SAMPLE_BYTES);
+  return { priceWei, offerWei: maxFeePerGas ?? priceWei, byteWei, lotCount: lotCount > 1n ? lotCount : 1n };
 }
 
 async function countReportedLots(telemetry: Telemetry): Promise<bigint> {
@@ -70,9 +79,11 @@ async function countReportedLots(telemetry: Telemetry): Promise<bigint> {
 
 /** The whole hours for which a balance pays, rounded down. */
 export function payableHourCount(balanceWei: bigint, duty: GasDuty, costs: GasCosts): number {
-  const { hourGas, lotHourGas, limitGas } = NEEDS[duty];
+  const { hourGas, lotHourGas, limitGas, hourBytes, lotHourBytes } = NEEDS[duty];
   const spareWei = balanceWei - limitGas * costs.offerWei;
-  const hourWei = (hourGas + lotHourGas * costs.lotCount) * costs.priceWei;
+  const hourWei =
+    (hourGas + lotHourGas * costs.lotCount) * costs.priceWei +
+    (hourBytes + lotHourBytes * costs.lotCount) * costs.byteWei;
   if (spareWei < 0n) return 0;
   return Number(spareWei >= MOST_HOUR_COUNT * hourWei ? MOST_HOUR_COUNT : spareWei / hourWei);
 }

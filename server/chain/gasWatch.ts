@@ -11,7 +11,7 @@ const USUAL_MS = 3_600_000;
 const SOON_MS = 60_000;
 
 export interface GasWatchOptions {
-  readonly provider: Pick<JsonRpcProvider, "getFeeData" | "getBalance">;
+  readonly provider: Pick<JsonRpcProvider, "getFeeData" | "getBalance" | "call">;
   readonly registry: { lotCount(): Promise<bigint> };
   /** Without it, all registered lots count instead of the reported ones. */
   readonly telemetry?: Telemetry;

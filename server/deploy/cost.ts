@@ -1,11 +1,8 @@
-import { Interface, Transaction, type JsonRpcProvider } from "ethers";
+import { Transaction, type JsonRpcProvider } from "ethers";
 
+import { L1_FEES, readDataFee } from "../chain/dataFee.ts";
 import type { PlannedStep } from "./plan.ts";
 import { gasLimitOf, newestBlock, TRANSACTION_FEE_WEI } from "../protocol/gasLimit.ts";
-
-/** The contract of OP Stack chains that knows the fee for a transaction's data on L1. */
-const L1_FEES = "0x420000000000000000000000000000000000000F";
-const L1_FEES_ABI = new Interface(["function getL1Fee(bytes data) view returns (uint256)"]);
 
 /** The fees that the chain asks now, wei for a unit of gas. */
 export interface GasPrice {
@@ -61,9 +58,7 @@ async function l1FeeOf(
   for (const { to, data, gasUnits } of steps) {
     const fees = { maxFeePerGas: offeredWei, maxPriorityFeePerGas: offeredWei };
     const transaction = Transaction.from({ type: 2, chainId, nonce: 0, to, data, gasLimit: gasUnits, ...fees });
-    const call = L1_FEES_ABI.encodeFunctionData("getL1Fee", [transaction.unsignedSerialized]);
-    const answer = await provider.call({ to: L1_FEES, data: call });
-    sumWei += L1_FEES_ABI.decodeFunctionResult("getL1Fee", answer)[0] as bigint;
+    sumWei += await readDataFee(provider, transaction.unsignedSerialized);
   }
   return sumWei;
 }

@@ -1,14 +1,14 @@
 import { expect } from "chai";
-import { FeeData, parseEther } from "ethers";
+import { FeeData, parseEther, toBeHex } from "ethers";
 
-import { gasFinding, payableHourCount } from "../../../server/chain/gasRunway.ts";
+import { gasFinding, payableHourCount, readGasCosts } from "../../../server/chain/gasRunway.ts";
 import { watchGas } from "../../../server/chain/gasWatch.ts";
 
 const GWEI = 10n ** 9n;
 const MINUTE_MS = 60_000;
 
 describe("a gas key", () => {
-  const costs = { priceWei: GWEI, offerWei: 2n * GWEI, lotCount: 1n };
+  const costs = { priceWei: GWEI, offerWei: 2n * GWEI, byteWei: 0n, lotCount: 1n };
 
   it("lasts no longer than by the manual's monthly gas, and not much shorter", () => {
     // "A month's cost" in docs/guide/running/networks.md, under Amsterdam: lots, and million gas in 730 hours.
@@ -26,6 +26,15 @@ describe("a gas key", () => {
     expect(payableHourCount(0n, "keeper", { ...costs, priceWei: 0n, offerWei: 0n })).to.equal(8_760);
   });
 
+  it("also pays the fee for its data, on a chain that asks one", async () => {
+    const getFeeData = () => Promise.resolve(new FeeData(GWEI / 200n, GWEI / 100n, 0n));
+    const hoursWith = async (answer: string) => {
+      const priced = await readGasCosts({ getFeeData, call: () => Promise.resolve(answer) });
+      return payableHourCount(parseEther("0.005"), "oracle", priced);
+    };
+    expect([await hoursWith("0x"), await hoursWith(toBeHex(10_240n * GWEI, 32))]).to.deep.equal([5_230, 369]);
+  });
+
   it("is low below three days, and critical below one", () => {
     const stateAt = (hourCount: number) => gasFinding("it", { address: "0x1", balanceWei: 1n, hourCount }).state;
     expect([72, 71, 24, 23].map(stateAt)).to.deep.equal(["ok", "warn", "warn", "fail"]);
@@ -37,6 +46,7 @@ describe("a gas key", () => {
       const gas = watchGas({
         provider: {
           getFeeData: () => Promise.resolve(new FeeData(GWEI, 2n * GWEI, 0n)).finally(() => node.pricedCount++),
+          call: () => Promise.resolve("0x"),
           getBalance() {
             node.readCount++;
             return node.balanceWei === undefined ? Promise.reject(new Error("away")) : Promise.resolve(node.balanceWei);
