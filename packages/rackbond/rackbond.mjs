@@ -23,7 +23,7 @@ function runWithOwnNode() {
   if (!existsSync(node))
     refuse(
       `Node ${process.versions.node} is too old, and npm did not run the install script that brings Node 24`,
-      "use Node 24, or allow install scripts and run `npm rebuild` where rackbond is installed (docs/guide/running/install.md)",
+      "use Node 24, or run `npm rebuild node` where rackbond is installed; under npm 12, first run `npm install-scripts approve node` there (docs/guide/running/install.md)",
     );
   const child = spawn(node, [fileURLToPath(new URL("child.js", built)), ...process.argv.slice(2)], {
     stdio: ["inherit", "inherit", "inherit", "ipc"],

@@ -1,15 +1,16 @@
 import { execFile } from "node:child_process";
-import { constants, copyFileSync, lstatSync, mkdirSync, readFileSync, readdirSync } from "node:fs";
+import { constants, copyFileSync, existsSync, lstatSync, mkdirSync, readFileSync, readdirSync } from "node:fs";
 import { renameSync, rmSync, statSync, symlinkSync, readlinkSync, chmodSync } from "node:fs";
 import { createRequire } from "node:module";
 import { devNull, tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import { promisify } from "node:util";
 import { Failure, codeOf, messageOf } from "../base/failure.ts";
 
 // The PostgreSQL programs of the platform package, and the account that PostgreSQL runs under. PostgreSQL refuses to
 // run as root. If root starts it, it runs as an unprivileged user, who may have no access to the programs' folder. Then
-// the programs (never the data) are copied to a place that everyone can reach.
+// the programs (never the data) are copied to a place that everyone can reach. They are also copied if the package
+// lacks the links to its libraries and cannot be written to.
 
 /** The user that PostgreSQL runs as; without ids it is the current user. */
 export interface Account {
@@ -68,21 +69,33 @@ export function packageVersion(native: string): string {
 }
 
 const PARTS = ["bin", "lib", "share"];
+const COPY = "rackbond-postgres-";
 
 /**
  * A folder of programs that the account can run: `bin` itself, or a copy whose name has `build` in it. Without `build`
  * nothing is copied. Everyone can read the copy, so give `build` only if the folder above `bin` holds nothing but
- * PostgreSQL.
+ * PostgreSQL. The current user's copy goes into `dataDir` if it runs there, because temporary folders get cleaned.
  */
-export async function runnable(bin: string, account: Account, build: string | undefined): Promise<string> {
-  const refusals = [await probe(bin, account)];
+export async function runnable(
+  bin: string,
+  account: Account,
+  build: string | undefined,
+  dataDir?: string,
+): Promise<string> {
+  const native = dirname(bin);
+  const linkRefusal = makeLinks(native, native);
+  const refusals = [linkRefusal ?? (await probe(bin, account))];
   if (refusals[0] === undefined) return bin;
-  if (account.uid !== undefined && build !== undefined) {
-    for (const base of new Set([tmpdir(), "/var/tmp", "/dev/shm"])) {
-      const copy = join(base, `rackbond-postgres-${build}`);
+  if ((account.uid !== undefined || linkRefusal !== undefined) && build !== undefined) {
+    const isOwn = account.uid === undefined;
+    const name = COPY + (isOwn ? `${build}-${process.getuid?.()}` : build);
+    const first = isOwn && dataDir !== undefined ? [resolve(dataDir)] : [];
+    for (const base of new Set([...first, tmpdir(), "/var/tmp", "/dev/shm"])) {
+      const copy = join(base, name);
       try {
-        mirror(dirname(bin), copy, PARTS);
-        const refusal = await probe(join(copy, "bin"), account);
+        if (first.includes(base)) removeOtherCopies(base, name);
+        mirror(native, copy, PARTS);
+        const refusal = makeLinks(native, copy) ?? (await probe(join(copy, "bin"), account));
         if (refusal === undefined) return join(copy, "bin");
         refusals.push(refusal);
       } catch (error) {
@@ -94,6 +107,30 @@ export async function runnable(bin: string, account: Account, build: string | un
     "Postgres_CannotRun",
     `PostgreSQL cannot run here: ${refusals.join("; ")}; install it and set RACKBOND_POSTGRES, or set DATABASE_URL`,
   );
+}
+
+/**
+ * Makes the missing links of the package's folder `native` in `to`, which is that folder or a copy. Returns why it could
+ * not. An npm archive holds no links, and npm 12 does not run the install script that makes them.
+ */
+function makeLinks(native: string, to: string): string | undefined {
+  const list = join(native, "pg-symlinks.json");
+  if (!existsSync(list)) return undefined;
+  for (const { source, target } of JSON.parse(readFileSync(list, "utf8")) as { source: string; target: string }[]) {
+    const link = join(to, relative("native", target));
+    try {
+      symlinkSync(relative(dirname(target), source), link);
+    } catch (error) {
+      if (!existsSync(link)) return `the link ${link} is missing and cannot be made: ${codeOf(error)}`;
+    }
+  }
+  return undefined;
+}
+
+/** Removes the copies of earlier versions from a data folder. */
+function removeOtherCopies(dataDir: string, kept: string): void {
+  for (const name of readdirSync(dataDir))
+    if (name.startsWith(COPY) && name !== kept) rmSync(join(dataDir, name), { recursive: true });
 }
 
 // Starts the server far enough to see that it finds its libraries, its share folder and the time zones. A copy may not.

@@ -134,7 +134,7 @@ async function prepare(options: EmbeddedOptions, log: (line: string) => void): P
   const folder = join(dataDir, "postgres");
   const passwordFile = join(dataDir, "postgres.password");
   const account = accountFor(folder);
-  const { bin, description } = await findPrograms({ major: MAJOR, account, postgresDir });
+  const { bin, description } = await findPrograms({ major: MAJOR, account, postgresDir, dataDir });
   log(description);
   const cluster = { folder, logFile: join(dataDir, "postgres.log"), account, bin, connectionCount, isDisposable };
   if (!existsSync(folder)) {
