@@ -61,8 +61,9 @@ describe("the build of the package rackbond", () => {
     expect(String(spawnSync(join(folder, "files/host/rackbond-hook")).stderr)).to.contain("the verb must be");
   });
 
-  it("has the example of a proxy where the manual says", () => {
-    expect(existsSync(join(folder, "built/packages/hosting/tls.cfg"))).to.equal(true);
+  it("has the units and the example of a proxy where the manual says", () => {
+    for (const file of ["systemd/rackbond-oracle.service", "tls.cfg"])
+      expect(existsSync(join(folder, "built/packages/hosting", file)), file).to.equal(true);
   });
 
   it("names no path of this machine", () => {

@@ -1,0 +1,34 @@
+import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+
+import { expect } from "chai";
+
+import { SERVICES } from "../../server/oracle/folder.ts";
+import { needs } from "../needs.ts";
+
+const fileOf = (service: string) => `packages/hosting/systemd/rackbond-${service}.service`;
+const linesOf = (service: string) => readFileSync(fileOf(service), "utf8").split("\n");
+
+describe("the systemd units of a firm's services", () => {
+  it("are accepted by systemd without a remark", function () {
+    needs(this, spawnSync("systemd-analyze", ["--version"]).status === 0, "install Debian's systemd");
+    const { status, stderr } = spawnSync("systemd-analyze", ["verify", ...SERVICES.map(fileOf)], { encoding: "utf8" });
+    // An unknown setting is only a warning, and the machine's own units may cause others.
+    const remarks = stderr.split("\n").filter((line) => line.includes("rackbond"));
+    expect([status, remarks], stderr).to.deep.equal([0, []]);
+  });
+
+  it("run each service from the folder, with the PATH of the manual's crontab", () => {
+    const [path] = /^PATH=.*/m.exec(readFileSync("docs/guide/running/hosting.md", "utf8"))!;
+    for (const service of SERVICES)
+      expect(linesOf(service)).to.include.members([
+        `Environment=${path}`,
+        `ExecStart=/usr/bin/env rackbond ${service} --folder oracle`,
+      ]);
+  });
+
+  it("leave the embedded database to the program that started it", () => {
+    for (const service of ["oracle", "api"])
+      expect(linesOf(service)).to.include.members(["KillMode=mixed", "OOMPolicy=continue"]);
+  });
+});
