@@ -25,7 +25,7 @@ jobs:
         with:
           persist-credentials: false
       # With micromamba, .ci/run installs PostgreSQL 18, Helm, Docker Compose, SeaweedFS and an older OpenSSH.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - run: bash .ci/run

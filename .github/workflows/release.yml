@@ -46,7 +46,12 @@ jobs:
     container:
       image: node:24-bookworm
       options: --init --shm-size 1g
+      volumes:
+        - /usr/local/lib/android:/unused/android
     steps:
+      # This part installs every released version. The runner promises only 14 GB, so its Android SDK makes room.
+      - if: matrix.part == 'compat'
+        run: rm -rf /unused/android/*
       # Some parts build older versions from the history.
       - uses: actions/checkout@v5
         with:
@@ -54,7 +59,7 @@ jobs:
           persist-credentials: false
       # The container's user does not own the clone.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       # Geth is built from its source.
