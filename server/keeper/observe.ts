@@ -1,3 +1,4 @@
+import { awaitsFirstReport } from "../actions/due/firstReport.ts";
 import { answerOrRefusal, send, type Contracts } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { DAY_SEC } from "../protocol/units.ts";
@@ -25,7 +26,9 @@ export function observer(contracts: Contracts, recorder: Recorder): Observe {
   const isAwaited = async (address: string, lotId: bigint, dayAt: bigint): Promise<boolean> => {
     if ((await telemetry.firstEpoch(lotId)) !== 0n) return false;
     const facility = contracts.facility(address);
-    return (await facility.paymentCount()) === 0n && dayAt < (await facility.periodStartAt()) + FIRST_REPORT_SEC;
+    if ((await facility.paymentCount()) > 0n) return false;
+    if (dayAt < (await facility.periodStartAt()) + FIRST_REPORT_SEC) return true;
+    return await awaitsFirstReport(contracts, address, lotId);
   };
 
   /** Observes one lot whose meters are recorded. Returns whether its share changed. */

@@ -1,4 +1,5 @@
 import { keepFacility } from "../actions/due/duties.ts";
+import { awaitsFirstReport } from "../actions/due/firstReport.ts";
 import { absenceCause } from "../chain/paymentWait.ts";
 import type { Contracts } from "../protocol/contracts.ts";
 import { unpackMeter } from "../protocol/telemetry/meter.ts";
@@ -22,10 +23,10 @@ export interface WardenParts extends CallerParts {
 export function facilityWarden(contracts: Contracts, parts: WardenParts) {
   const reviewedAt = new Map<string, bigint>();
 
-  /** Whether too few of a lot's GPUs reported at one of the midnights up to a day, or the lot never reported. */
-  const mayBeLow = async (lotId: bigint, dayAt: bigint, minCoverageBps: bigint): Promise<boolean> => {
+  /** Whether too few of a lot's GPUs reported at one of the midnights up to a day, or the reports lack the lot. */
+  const mayBeLow = async (address: string, lotId: bigint, dayAt: bigint, minCoverageBps: bigint): Promise<boolean> => {
     const firstEpoch = await contracts.telemetry.firstEpoch(lotId);
-    if (firstEpoch === 0n) return true;
+    if (firstEpoch === 0n) return !(await awaitsFirstReport(contracts, address, lotId));
     for (let dayIndex = 0; dayIndex < COVERAGE_DAY_COUNT; dayIndex++) {
       const epoch = (dayAt - BigInt(dayIndex) * DAY_SEC) / EPOCH_SEC - 1n;
       if (epoch < firstEpoch) break;
@@ -52,7 +53,7 @@ export function facilityWarden(contracts: Contracts, parts: WardenParts) {
       lotIds: () => parts.pledgedTo(address),
       leaseIdsOf: (lotId: bigint) => leaseIds.get(lotId)?.slice(0, 1) ?? [],
       knownLeaseIds,
-      reports: { finalDayAt: () => finalDayAt(contracts, turn.nowAt), mayBeLow },
+      reports: { finalDayAt: () => finalDayAt(contracts, turn.nowAt), mayBeLow: mayBeLow.bind(undefined, address) },
     };
     const caller = callerOf(contracts, parts, turn);
     await turn.isolate(`covenants of ${address}`, () =>

@@ -416,7 +416,16 @@ describe("the calls that are due for a facility", () => {
     check("looks back to a lot's first hour", { ...low, "telemetry.firstEpoch": DAY_EPOCH - 144n }, SHOWN);
     check("looks at no day before it", { ...low, "telemetry.firstEpoch": DAY_EPOCH - 143n }, "");
     check("tests a lot that a report lacks", { reporting: { 0: "none" } }, SHOWN);
-    check("tests a lot that never reported", { "telemetry.firstEpoch": 0n }, SHOWN);
+    const awaited = {
+      "telemetry.firstEpoch": 0n,
+      "telemetry.reportedUntilAt": 0n,
+      "facility.paymentCount": 0n,
+      "registry.evidenceClass": 1n,
+    };
+    check("tests a lot that never reported", { ...awaited, "telemetry.reportedUntilAt": NOW }, SHOWN);
+    check("waits if no report could have named it", awaited, "");
+    check("does not wait for a lot that is not attested", { ...awaited, "registry.evidenceClass": 0n }, SHOWN);
+    check("does not wait after a payment date", { ...awaited, "facility.paymentCount": 1n }, SHOWN);
     check(
       "takes the day before until the newest is Final",
       { ...low, nowAt: NOW + 7n * HOUR - 1n },

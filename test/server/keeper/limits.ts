@@ -172,9 +172,14 @@ describe("the limits of the keeper's duties", () => {
       { "valuation.workingShareBps": since("observe", 1n, 2n) },
       `${OBSERVED}, changed`,
     );
-    const silent = { "telemetry.firstEpoch": 0n };
+    const silent = { "telemetry.firstEpoch": 0n, "registry.evidenceClass": 1n, "telemetry.reportedUntilAt": NOW };
     check("gives a new lot a week for its first report", silent, "");
     check("gives it no longer", { ...silent, "facility.periodStartAt": NOW - 7n * DAY }, OBSERVED);
+    check(
+      "waits longer only if no report could have named it",
+      { ...silent, "facility.periodStartAt": NOW - 7n * DAY, "telemetry.reportedUntilAt": 0n },
+      "",
+    );
     check("gives no such week after a payment date", { ...silent, "facility.paymentCount": 1n }, OBSERVED);
     check(
       "says nothing if another caller was first",
@@ -324,6 +329,24 @@ describe("the limits of the keeper's duties", () => {
       "does not before a newer report",
       { ...invoiced(NOW + 200n, NOW - 200n), ...paid },
       `${OPEN}, then, waits: InvoiceOpen`,
+    );
+
+    const [OLD, WAITS] = [`${APPRAISED}, waits: InputOld`, "waits: InputOld"];
+    const valued = (computedAt: bigint) => ({ "valuation.facilityValue": { computedAt, maxAgeSec: 400n } });
+    const reported = (untilAt: bigint) => ({ "telemetry.reportedUntilAt": untilAt });
+    const outage = { ...appraisal(NOW - 900n), ...valued(NOW - 900n), ...reported(NOW - 900n) };
+    const then = (title: string, before: object, change: object, expected: string) =>
+      check(title, { ...outage, ...before, later: [change] }, `${OLD}, then, ${expected}`);
+    then("renews it at once after an outage", {}, reported(NOW - 400n), OLD);
+    then("does not while the reports are still too old", {}, reported(NOW - 401n), WAITS);
+    const oldCurve = worth({ knownAt: NOW - 900n });
+    then("does not while another input stays old", oldCurve, reported(NOW), WAITS);
+    then("renews it when that has come too", { ...oldCurve, ...reported(NOW) }, { ...worth({}), ...valued(0n) }, OLD);
+    then("does not for each input that voids it during an outage", {}, valued(0n), WAITS);
+    check(
+      "tries again at once after a failure of the node",
+      { ...outage, ...reported(NOW), "valuation.appraise": new Error("away"), later: [{ "valuation.appraise": 0n }] },
+      `failed: away, then, ${OLD}`,
     );
 
     const empty = { ...worth({ exitAssets: 0n }), "facility.lotCount": 0n };
