@@ -65,6 +65,9 @@ const CoverageSchema = Type.Object(
     coverageBps: { ...Bps, description: "over the last seven midnights that are reported, Final or not" },
     reportingCount: { ...Count, description: "in the newest report" },
     leastReportingCount: Count,
+    isUnreported: Type.Optional(
+      Type.Boolean({ description: "no report has named the lot yet, so coverageBps is no measurement" }),
+    ),
   },
   strict,
 );

@@ -82,6 +82,12 @@ const en = {
   stay: "Each lot must stay in a country that the facility and its lease allow.",
   abroad: (lotId: string) => `Lot ${lotId} must return to a country that the facility and its lease allow.`,
   breached: (time: string) => `In breach since ${time}.`,
+  unreported: "No report has named the lot yet. The covenant counts it as dark from a week after its commissioning.",
+  cures: {
+    Dscr: "The level is a forecast, and only a payment date can end the breach.",
+    Ltv: "The limit is met again. The keeper ends the breach within an hour.",
+    Coverage: "The limit is met again. The keeper ends the breach once the report of a later midnight is Final.",
+  },
 };
 
 const ja: typeof en = {
@@ -166,6 +172,12 @@ const ja: typeof en = {
   stay: "各ロットは、案件とリースが認める国に置く必要があります。",
   abroad: (lotId) => `ロット${lotId}を、案件とリースが認める国に戻す必要があります。`,
   breached: (time) => `${time}から違反しています。`,
+  unreported: "このロットはまだレポートに載っていません。稼働開始の1週間後からは、報告なしとして数えられます。",
+  cures: {
+    Dscr: "この水準は予測値です。違反が解消されるのは支払日だけです。",
+    Ltv: "現在は基準を満たしています。キーパーが1時間以内に違反を解消します。",
+    Coverage: "現在は基準を満たしています。次の0時以降のレポートが確定すると、キーパーが違反を解消します。",
+  },
 };
 
 export const SERVICING_WORDS = { en, ja };

@@ -1,3 +1,4 @@
+import { TRIGGER_WORDS } from "../../server/wording/triggerNames.ts";
 import { inBoth } from "../language.tsx";
 
 /** Names for the states of a deal, its lots and its leases. The keys are the API's. */
@@ -38,14 +39,7 @@ export const dealWords = inBoth({
       unwindable: "Unwinding scheduled",
       unwound: "No collateral is left",
     },
-    trigger: {
-      Dscr: "Debt service coverage",
-      Ltv: "Loan to value",
-      Coverage: "Telemetry coverage",
-      Country: "Country of a lot not allowed",
-      Interest: "Interest not paid",
-      Maturity: "Principal not repaid",
-    },
+    trigger: TRIGGER_WORDS,
     step: {
       Fee: "Fees",
       Interest: "Interest",

@@ -233,6 +233,7 @@ function dscrRows(sheet: Sheet): SheetRow[] {
       `≥ ${coverLimitText(limitBps, sheet.language)}`,
       coverText(dscr.ratioBps, sheet.language),
     ];
+    if (sinceAt[test] !== undefined && rentAssets >= leastAssets) notes.unshift(words.cures.Dscr);
     return covenantRow(sheet, cells, notes, rentAssets < leastAssets, sinceAt[test]);
   });
 }
@@ -247,6 +248,7 @@ function ltvRows(sheet: Sheet): SheetRow[] {
   const ltvBps = ltvBpsOf(BigInt(ltv.owedAssets), valueAssets);
   const level = ltvBps === null ? "—" : percentText(ltvBps);
   const notes = [roomText(sheet, "value", valueAssets, leastAssets), ...(ltv.isStale ? [words.stale] : [])];
+  if (sinceAt !== undefined && valueAssets >= leastAssets && !ltv.isStale) notes.unshift(words.cures.Ltv);
   return [covenantRow(sheet, [...cells, level], notes, valueAssets < leastAssets, sinceAt)];
 }
 
@@ -254,14 +256,15 @@ function lotRows(sheet: Sheet): SheetRow[] {
   const { facility, words } = sheet;
   const { minCoverageBps, countries } = facility.covenants;
   const coverage = sheet.servicing.coverage.map(
-    ({ lotId, gpuCount, coverageBps, reportingCount, leastReportingCount }) =>
-      covenantRow(
-        sheet,
-        [words.coverage(lotId), `≥ ${percentText(minCoverageBps)}`, percentText(coverageBps)],
-        [words.reporting(reportingCount, gpuCount, leastReportingCount)],
-        coverageBps < minCoverageBps || reportingCount < leastReportingCount,
-        breachedAt(facility, "Coverage", lotId),
-      ),
+    ({ lotId, gpuCount, coverageBps, reportingCount, leastReportingCount, isUnreported }) => {
+      const cells = [words.coverage(lotId), `≥ ${percentText(minCoverageBps)}`];
+      const sinceAt = breachedAt(facility, "Coverage", lotId);
+      if (isUnreported === true) return covenantRow(sheet, [...cells, "—"], [words.unreported], true, sinceAt);
+      const notes = [words.reporting(reportingCount, gpuCount, leastReportingCount)];
+      if (sinceAt !== undefined && coverageBps >= minCoverageBps) notes.unshift(words.cures.Coverage);
+      const isAmiss = coverageBps < minCoverageBps || reportingCount < leastReportingCount;
+      return covenantRow(sheet, [...cells, percentText(coverageBps)], notes, isAmiss, sinceAt);
+    },
   );
   const cells = [words.country, countries.join(", ") || "—", "—"];
   const abroad = facility.breaches

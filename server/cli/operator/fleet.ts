@@ -1,10 +1,11 @@
 import { Option, type Command } from "commander";
 
 import { formatterOf } from "../../actions/operator/amounts.ts";
-import type { EpochDetail, LotDetail, Summary } from "../../schemas/api.ts";
+import type { EpochDetail, Facility, LotDetail, Summary } from "../../schemas/api.ts";
 import type { Comparison } from "../../schemas/operators.ts";
 import { EFFICIENCY_NAME, efficiencyNote } from "../../wording/efficiency.ts";
 import { LOT_STATUS_WORDS, lotStatus, reportingCounts } from "../../wording/lotStatus.ts";
+import { TRIGGER_WORDS } from "../../wording/triggerNames.ts";
 import { counted } from "../../protocol/plural.ts";
 import type { Basis } from "../../protocol/telemetry/basis.ts";
 import { E4, formatAssets } from "../../protocol/units.ts";
@@ -47,10 +48,22 @@ async function status(options: SendingOptions, command: Command): Promise<void> 
         `lot ${lot.lotId}: ${lotStatus(lot, lot.reportingCount, LOT_STATUS_WORDS, String)} · ${lot.modelName} · ` +
         `${format.country(lot.country)} · cost ${format.amount(lot.costAssets)}`,
     );
+    const holders = new Set(lots.flatMap(({ lienHolder }) => lienHolder ?? []));
+    const facilities = holders.size === 0 ? [] : await portal.list<Facility>("v1/facilities", "after");
+    const lenders = facilities.filter(({ address }) => holders.has(address));
+    const breaches = lenders.flatMap(({ address, breaches: open }) =>
+      open.map((one) => ({ facility: address, ...one })),
+    );
+    const breachLines = breaches.map(
+      ({ facility, trigger, subjectId, openedAt }) =>
+        `Covenant broken: ${TRIGGER_WORDS[trigger]}${subjectId === "0" ? "" : `, lot ${subjectId}`}, ` +
+        `since ${format.time(openedAt)}; see rackbond sponsor status --facility ${facility}`,
+    );
     return {
-      json: { operator, lots, waitingAssets: String(waitingAssets) },
+      json: { operator, lots, waitingAssets: String(waitingAssets), breaches },
       lines: [
         ...(lots.length === 0 ? [`${operator} has no lots`] : lines),
+        ...breachLines,
         `rent to collect: ${format.amount(waitingAssets)}`,
       ],
     };

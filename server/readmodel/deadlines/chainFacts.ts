@@ -2,6 +2,8 @@ import { silentFromAtOf, stalledRentOf } from "../../actions/due/stalledRent.ts"
 import { sum } from "../../protocol/bigints.ts";
 import { trial, type Contracts } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
+import { DAY_SEC, EPOCH_SEC } from "../../protocol/units.ts";
+import type { Facility } from "../../schemas/api.ts";
 
 // The facts of deadlines that the contracts are asked for, so that their rules are not written a second time.
 
@@ -29,6 +31,21 @@ export async function releasableOf(contracts: Contracts, address: string, lotIds
   const { release } = contracts.facility(address);
   const answers = await Promise.all(lotIds.map((lotId) => trial(release.staticCall(lotId))));
   return lotIds.filter((_, place) => !(answers[place] instanceof Refusal));
+}
+
+/** A breach from before a lot's first report can be cured within this time of that report. */
+const FIRST_CURE_SEC = 3n * DAY_SEC;
+
+/** The lots whose reporting covenant was declared broken before their first report, while no cure is overdue. */
+export async function findNewLots({ telemetry }: Contracts, breaches: Facility["breaches"], nowAt: bigint) {
+  const dark = breaches.filter(({ trigger }) => trigger === "Coverage");
+  const firstEpochs = await Promise.all(dark.map(({ subjectId }) => telemetry.firstEpoch(subjectId)));
+  const isNew = (openedAt: bigint, firstEpoch: bigint) => {
+    // A report is filed in the hour after its own.
+    const filedByAt = (firstEpoch + 2n) * EPOCH_SEC;
+    return firstEpoch === 0n || (openedAt < filedByAt && nowAt < filedByAt + FIRST_CURE_SEC);
+  };
+  return dark.filter(({ openedAt }, place) => isNew(BigInt(openedAt), firstEpochs[place]!)).map((one) => one.subjectId);
 }
 
 /** If no report comes: when half of the time for the next one is over, when all of it, and when silence begins. */

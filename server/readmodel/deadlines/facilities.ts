@@ -173,6 +173,10 @@ const cures: Rule = (deal, name, { lots }) => {
         ja: `${name}のロット${subjectId}を認められた国に移設してください。`,
       },
     };
+    const unreported = {
+      en: `Check that lot ${subjectId} in ${name} is attested and that its agents run. The breach was declared before the lot's first report, and can be cured a day or two after that report.`,
+      ja: `${name}のロット${subjectId}が証明済みで、エージェントが動いていることを確認してください。この違反は最初のレポートより前に宣言されたもので、そのレポートの1〜2日後に解消できます。`,
+    };
     const commands = {
       Ltv: statusCommand(deal),
       Coverage: ["operator", "status", "--api", PORTAL],
@@ -188,7 +192,7 @@ const cures: Rule = (deal, name, { lots }) => {
         actByAt,
         dueAt,
         stages: { warning: Number(openedAt), critical: actByAt - days(14) },
-        what: what[trigger],
+        what: trigger === "Coverage" && deal.newLotIds.includes(subjectId) ? unreported : what[trigger],
         otherwise: {
           en: `The covenant has been broken since ${utc(openedAt)}. From ${utc(dueAt)} anyone can start early amortisation, which cannot be undone.`,
           ja: `${utc(openedAt)}から財務制限条項に抵触しています。${utc(dueAt)}以降は誰でも早期償還を開始でき、元には戻りません。`,

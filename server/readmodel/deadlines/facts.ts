@@ -29,7 +29,7 @@ import { listLots, lotsWith } from "../registry/lots.ts";
 import { profilesAfter } from "../registry/profiles.ts";
 import { haltOf } from "../telemetry/epochs.ts";
 import type { Tokens } from "../tokens.ts";
-import { releasableOf, silenceOf, stallOf } from "./chainFacts.ts";
+import { findNewLots, releasableOf, silenceOf, stallOf } from "./chainFacts.ts";
 import { lendingMarketsOf } from "./lendingFacts.ts";
 
 // Reads what the rules of deadlines need. Most comes from events; no lot is valued and no meter is read.
@@ -188,6 +188,7 @@ async function dealOf(view: View, { tokens, contractsAfter }: Readers, created: 
       isRepaid && !isPurchase ? await releasableOf(contractsAfter(view.head), address, [...books.lotIds]) : undefined,
     indexIds: indexIdsOf(created),
     breaches: [...books.breaches.values()],
+    newLotIds: await findNewLots(contractsAfter(view.head), [...books.breaches.values()], view.head.time),
     arrears: arrearsOf(await arrearsHistory(view, created))?.parts ?? [],
     classes: settings.classes.map(({ name, terms }, classIndex) => ({
       classIndex,

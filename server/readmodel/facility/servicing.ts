@@ -115,7 +115,8 @@ export async function coverageOf({ contracts, facility, meters, nowAt }: Omit<Re
   const expectedAt = commissionedAt > nowAt ? 0n : commissionedAt + COVERAGE_DAYS * DAY_SEC;
   const firstAt = (firstEpoch + 1n) * EPOCH_SEC;
   // The meters can end before the first report, if they are those of a past month.
-  const testedFromAt = firstEpoch > 0n && firstAt <= meters.untilAt ? firstAt : expectedAt;
+  const isReported = firstEpoch > 0n && firstAt <= meters.untilAt;
+  const testedFromAt = isReported ? firstAt : expectedAt;
   let count = 0n;
   for (let day = 0n; day < COVERAGE_DAYS; day++) {
     const midnightAt = (meters.untilAt / DAY_SEC - day) * DAY_SEC;
@@ -128,5 +129,6 @@ export async function coverageOf({ contracts, facility, meters, nowAt }: Omit<Re
     coverageBps: Number((count * BPS) / (gpuCount * COVERAGE_DAYS)),
     reportingCount: Number((await meters.at(lotId, meters.untilAt)).reportingCount),
     leastReportingCount: Number(ceilDiv(gpuCount * BigInt(facility.covenants.minCoverageBps), BPS)),
+    ...(!isReported && { isUnreported: true }),
   };
 }

@@ -59,6 +59,7 @@ export const DEAL: Deal = {
   releasableLotIds: undefined,
   indexIds: [SOFR],
   breaches: [],
+  newLotIds: [],
   arrears: [],
   classes: [senior, { ...senior, classIndex: 1, name: "Residual" }],
 };

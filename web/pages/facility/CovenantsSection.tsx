@@ -13,6 +13,8 @@ interface Test {
   now: string;
   /** Undefined if it is not tested or the figure is not known. */
   holds: boolean | undefined;
+  /** A breach of it is open on the chain, whatever the figure says now. */
+  isBreached?: boolean;
 }
 
 /** The covenants of a facility, and whether they hold. */
@@ -33,6 +35,7 @@ export function CovenantsSection({ facility }: { facility: Facility }) {
   // Before the covenant has all its dates, the figure is shown, but nothing is met or broken.
   const dscr = dscrBps === null && cover !== null ? words.soFar(times) : times;
   const { trapDscrBps, amortiseDscrBps, minCoverageBps } = covenants;
+  const isOpen = (name: string) => facility.breaches.some(({ trigger }) => trigger === name);
   const tests: Test[] = [
     atLeast(words.trapTest, dscrBps, trapDscrBps, dscr, coverLimitText(trapDscrBps, language)),
     atLeast(words.amortiseTest, dscrBps, amortiseDscrBps, dscr, coverLimitText(amortiseDscrBps, language)),
@@ -41,11 +44,12 @@ export function CovenantsSection({ facility }: { facility: Facility }) {
       limit: covenants.maxLtvBps === 0 ? words.untested : `≤\u00a0${percent(covenants.maxLtvBps)}`,
       now: percent(ltvBps),
       holds: covenants.maxLtvBps === 0 || ltvBps === null ? undefined : ltvBps <= covenants.maxLtvBps,
+      isBreached: isOpen("Ltv"),
     },
     // The covenant tests each lot over several days, so it can be broken while all lots together report enough.
     {
       ...atLeast(words.coverage, coverageBps, minCoverageBps, percent(coverageBps), percent(minCoverageBps)),
-      ...(facility.breaches.some(({ trigger }) => trigger === "Coverage") && { holds: false }),
+      isBreached: isOpen("Coverage"),
     },
   ];
   const columns: Column<Test>[] = [
@@ -54,18 +58,17 @@ export function CovenantsSection({ facility }: { facility: Facility }) {
     { title: words.now, isFigure: true, cell: ({ now }) => now },
     {
       title: words.state,
-      cell: ({ holds }) =>
-        holds === undefined ? (
-          "—"
-        ) : (
-          <span className={holds ? "good" : "bad"}>{holds ? words.holds : words.broken}</span>
-        ),
+      cell: ({ holds, isBreached = false }) => {
+        if (isBreached || holds === false) return <span className="bad">{words.broken}</span>;
+        return holds === undefined ? "—" : <span className="good">{words.holds}</span>;
+      },
     },
   ];
   const cure = spanText(covenants.covenantCureSec, language);
   return (
     <Section
       title={words.covenants}
+      footer={tests.some(({ holds, isBreached }) => holds && isBreached) && <small>{words.curePending}</small>}
       lead={`${words.covenantsLead}${words.cure(cure)}${facility.hasWorkout ? "" : ` ${words.noDscrCure}`}`}
     >
       <DataTable caption={words.covenants} columns={columns} rows={tests} rowKey={({ name }) => name} />

@@ -1,4 +1,4 @@
-import { Alert, Anchor, Tabs, Text } from "@mantine/core";
+import { Tabs } from "@mantine/core";
 import { useParams } from "wouter";
 import { useHashLocation } from "wouter/use-hash-location";
 import type { Facility } from "../../../server/schemas/api.ts";
@@ -7,11 +7,9 @@ import { ArrearsAlert } from "../../components/Arrears.tsx";
 import { InMoney } from "../../components/Money.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Answered } from "../../components/States.tsx";
-import { When } from "../../components/When.tsx";
 import { useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
-import { collateralWords } from "./collateralWords.ts";
-import { dealWords } from "../../words/deal.ts";
+import { Breaches } from "../../parts/servicing/Breaches.tsx";
 import { FacilityHead } from "./FacilityHead.tsx";
 import { facilityWords } from "../../parts/servicing/facilityWords.ts";
 import { CollateralTab } from "./collateral/CollateralTab.tsx";
@@ -93,27 +91,4 @@ function Shown({ facility }: { facility: Facility }) {
       </Tabs>
     </InMoney>
   );
-}
-
-function Breaches({ facility: { breaches, state } }: { facility: Facility }) {
-  const words = useWords(facilityWords);
-  const collateral = useWords(collateralWords);
-  const deal = useWords(dealWords);
-  return breaches.map(({ trigger, subjectId, openedAt }) => (
-    <Alert key={`${trigger} ${subjectId}`} color="red" mb="sm" title={words.breach(deal.trigger[trigger])}>
-      <Text size="sm">
-        {words.breachSince} <When at={openedAt} />
-        {subjectId !== "0" && (
-          <>
-            {" · "}
-            <Anchor href="#/collateral" inherit>
-              {collateral.lot} {subjectId}
-            </Anchor>
-          </>
-        )}
-        {" · "}
-        {deal.stateHint[state]}
-      </Text>
-    </Alert>
-  ));
 }

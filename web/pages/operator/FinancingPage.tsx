@@ -16,6 +16,7 @@ import { LotFinancing } from "./financing/LotFinancing.tsx";
 import { SponsorPart } from "./financing/SponsorPart.tsx";
 import { useMoney } from "../../parts/fleet/money.ts";
 import { RentPart } from "../../parts/leases/RentPart.tsx";
+import { LienBreaches } from "./LienBreaches.tsx";
 import { useLotStatus } from "./useLotStatus.ts";
 import { useAskedLot } from "../../parts/fleet/askedLot.ts";
 import { useIsOwn } from "../../parts/fleet/whose.ts";
@@ -57,6 +58,7 @@ export default function FinancingPage() {
   return (
     <>
       <PageHead title={words.title} lead={words.lead} />
+      <LienBreaches holders={(account === undefined ? [chosen] : lots).map((lot) => lot?.lienHolder)} />
       {money === undefined ? (
         <Loading />
       ) : (

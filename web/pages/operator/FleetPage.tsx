@@ -14,6 +14,7 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { shortModelOf } from "../../parts/tranche/offerList.ts";
 import { AlertsPart, useAttention } from "./AlertsPart.tsx";
+import { LienBreaches, useBreached } from "./LienBreaches.tsx";
 import { Details } from "./fleet/Details.tsx";
 import { HourTotals } from "./fleet/HourTotals.tsx";
 import { LotsTable } from "./fleet/LotsTable.tsx";
@@ -92,13 +93,15 @@ function Lots({ fleet, lots, operator, actions }: LotsProps) {
   const [lotId, choose] = useState(lots.data![0]!.lotId);
   const [askedCount, setAskedCount] = useState(0);
   const attention = useAttention(operator, lots.data);
+  const holders = fleet.liens.map(({ holder }) => holder);
+  const isBreached = useBreached(holders).length > 0;
   const hour = useAnswer("/v1/last-hour", { query: { operator, isRunning: "true" } });
   const isOld = useIsOld(hour);
   const { report, total } = hour.data ?? {};
   const count = (value: number) => countText(value, language);
 
   const badgeOf = () => {
-    if (attention.isAlarming) return <Mark tone="bad">{words.alertsTitle}</Mark>;
+    if (attention.isAlarming || isBreached) return <Mark tone="bad">{words.alertsTitle}</Mark>;
     if (!report || total === undefined || total.gpuCount === 0) return undefined;
     if (isOld) return <Mark tone="warn">{lastReport(timeText((Number(report.epoch) + 1) * HOUR_SEC, language))}</Mark>;
     const silentCount = total.gpuCount - total.reportingCount;
@@ -110,6 +113,7 @@ function Lots({ fleet, lots, operator, actions }: LotsProps) {
   return (
     <>
       <PageHead title={words.title} badge={badgeOf()} lead={<Lead fleet={fleet} isOwn={isOwn} />} actions={actions} />
+      <LienBreaches holders={holders} />
       <AlertsPart attention={attention} hasMoreLots={lots.hasMore} />
       <Answered of={lots}>
         {() => (

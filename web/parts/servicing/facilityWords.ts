@@ -37,8 +37,6 @@ export const facilityWords = withLabels({
     nextPayment: "Next payment",
     nextPaymentNote: (count: string) => `payments so far: ${count}`,
     untested: "not tested",
-    breach: (trigger: string) => `Covenant broken: ${trigger}`,
-    breachSince: "since",
     // value
     value: "Collateral value",
     valueLead:
@@ -107,6 +105,7 @@ export const facilityWords = withLabels({
     soFar: (ratio: string) => `${ratio} so far`,
     holds: "Met",
     broken: "Broken",
+    curePending: "The figure meets the limit, but a breach stays open until a later test shows its cure.",
     trapTest: "DSCR needed to pay the equity",
     amortiseTest: "DSCR needed to avoid early amortisation",
     ltvTest: "Senior loan to value",
@@ -206,8 +205,6 @@ export const facilityWords = withLabels({
     nextPayment: "次回分配日",
     nextPaymentNote: (count: string) => `これまでに${count}回分配`,
     untested: "判定なし",
-    breach: (trigger: string) => `財務制限条項違反：${trigger}`,
-    breachSince: "発生日時：",
     value: "担保評価額と内訳",
     valueLead:
       "このブロック時点で評価コントラクトが計算した値です。シニア債務を差し引く前の額です。財務制限条項と借入には掛目後の額を使い、そこには分配待ちの賃料を含めません。",
@@ -272,6 +269,7 @@ export const facilityWords = withLabels({
     soFar: (ratio: string) => `${ratio}（現時点）`,
     holds: "遵守",
     broken: "違反",
+    curePending: "数値は基準を満たしていますが、後の判定で解消が示されるまで違反は続きます。",
     trapTest: "劣後への分配に必要なDSCR",
     amortiseTest: "早期償還を避けるために必要なDSCR",
     ltvTest: "シニアLTV",

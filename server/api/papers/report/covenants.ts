@@ -8,6 +8,8 @@ import type { Position, ReportFacts } from "../../../readmodel/facility/reportFa
 export interface CovenantTest {
   /** A breach counts once somebody has declared it on the chain. Until then the figure is only past its limit. */
   readonly result: "Met" | "Breached" | "Past its limit" | "Not tested yet" | "Not tested" | "Not known" | "No limit";
+  /** Whether the figure is within its limit, even if a breach is still open; null if it is not known. */
+  readonly isMet: boolean | null;
   /** How far the rent, the value or the reporting GPUs can fall; null if that is not known. */
   readonly headroomPercent: number | null;
 }
@@ -38,7 +40,7 @@ export function covenantTestsOf(facts: ReportFacts): CovenantTests {
       return isMet === null ? "Not known" : isMet ? "Met" : "Past its limit";
     })();
     const isKnown = hasLimit && isMet !== null && result !== "Not tested";
-    return { result, headroomPercent: isKnown ? Math.max(0, Math.floor(headroomPercent)) : null };
+    return { result, isMet, headroomPercent: isKnown ? Math.max(0, Math.floor(headroomPercent)) : null };
   };
   const dscrLimit = Math.max(trapDscrBps, amortiseDscrBps);
   const ltvBps = valueOf(end) === undefined || isStale(facts) ? null : report.ltvBps;

@@ -27,19 +27,22 @@ export function writeCovenants(sheet: Sheet, paper: Paper): void {
     limit: Text,
     room?: (percent: string) => string,
   ): Row => {
-    const { result, headroomPercent } = tests[name];
+    const { result, headroomPercent, isMet } = tests[name];
     const look = result === "Met" ? good : result === "Breached" || result === "Past its limit" ? bad : bold;
     const dates =
       name === "Dscr" &&
       cover !== null &&
       below(`${cover.paymentCount} of ${counted(dscrPeriodCount || cover.paymentCount, "date")}`);
-    const hasRoom = room !== undefined && headroomPercent !== null;
+    const isCurePending = result === "Breached" && isMet === true;
+    const hasRoom = room !== undefined && headroomPercent !== null && !isCurePending;
     return {
       cells: [
         [bold(TRIGGER_NAMES[name]), basis && below(basis)],
         bold(figure || "–"),
         limit || "None",
-        hasRoom && (headroomPercent === 0 ? (look === bad ? "None" : "Under 1%") : room(`${headroomPercent}%`)),
+        isCurePending
+          ? "Met again; no cure is shown yet"
+          : hasRoom && (headroomPercent === 0 ? (look === bad ? "None" : "Under 1%") : room(`${headroomPercent}%`)),
         [look(result), dates],
       ],
       draw(y) {

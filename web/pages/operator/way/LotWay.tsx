@@ -14,6 +14,7 @@ import { useDemo } from "../../../demo/useDemo.ts";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { PostButton } from "../BondsPart.tsx";
+import { LienBreaches } from "../LienBreaches.tsx";
 import { CopyBlock } from "../../../parts/fleet/CopyBlock.tsx";
 import { fleetWords } from "../../../parts/fleet/fleetWords.ts";
 import { useMoney } from "../../../parts/fleet/money.ts";
@@ -63,6 +64,7 @@ export function LotWay({ lotId }: { lotId: string }) {
           </>
         }
       />
+      <LienBreaches holders={[lot.data?.lienHolder]} />
       <Answered of={lot}>
         {(found) =>
           found.isRetired || found.isFrozen ? (
