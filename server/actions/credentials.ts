@@ -111,9 +111,9 @@ async function chooseTimes(context: ActionContext, holder: string, monthCount: n
     contracts.gate.voidUntilAt(account, holder),
   ]);
   const chosenAt = min(max(BigInt(apiAt), max(lastIssuedAt, voidUntilAt) + 1n), nowAt);
-  const issuedAt = BigInt(pinned(context, "issuedAt", chosenAt));
+  const issuedAt = pinned(context, "issuedAt", chosenAt);
   // A message that 0.8.0 has saved counts its months from its issue.
-  const fromAt = BigInt(pinned(context, "validFromAt", issuedAt === chosenAt ? nowAt : issuedAt));
+  const fromAt = pinned(context, "validFromAt", issuedAt === chosenAt ? nowAt : issuedAt);
   return { issuedAt: String(issuedAt), expiresAt: String(addMonths(fromAt, monthCount)) };
 }
 

@@ -120,7 +120,7 @@ export async function planNextVersion(
 
   const [newest] = await fetchVersions(context, place.facility);
   const { last, warnings } = await findLast(context, place, sponsor, newest);
-  const version = Number(newest?.prospectus.version ?? 0);
+  const version = newest?.prospectus.version ?? 0;
   const next = await read(raise, version + 1, last);
   const same = { ...next, version };
   const isRepeated = newest && prospectusDigest(place, newest.prospectus) === prospectusDigest(place, same);
@@ -153,7 +153,7 @@ async function findLast(
   // A contract wallet may reject its earlier signatures once its owners have changed. A key never does.
   demand(isSigned || isContractCode(await provider.getCode(sponsor)), "Prospectus_NotSponsor", WORDS.isForged);
   const last = newest?.prospectus;
-  const version = Number(last?.version ?? 0);
+  const version = last?.version ?? 0;
   if (own !== undefined && own.version > version) return { last: own, warnings: [WORDS.isLost(own.version)] };
   if (!isSigned) return own?.version === version ? { last: own, warnings: [] } : { last, warnings: [WORDS.isUnproven] };
   const isUnseen = memory !== undefined && own === undefined && last !== undefined;

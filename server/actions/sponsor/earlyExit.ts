@@ -25,7 +25,7 @@ export async function findEarlyExit(context: ActionContext, dossier: Dossier): P
     if (bound === undefined) continue;
     leases.push({ lease: { leaseId: String(await contracts.leases.leaseOf(lotId)), lotId }, bound });
   }
-  const exits = cheapExitsAmong(leases, BigInt(pinned(context, "exitsAt", await chainTimeAt(context))));
+  const exits = cheapExitsAmong(leases, pinned(context, "exitsAt", await chainTimeAt(context)));
   if (exits.length === 0) return undefined;
 
   const text = (assets: bigint) => String(inToken(dossier, assets));
