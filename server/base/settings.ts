@@ -252,8 +252,13 @@ export const SETTINGS = {
   },
   keeperUrl: {
     env: "RACKBOND_KEEPER_URL",
-    description: "address of the keeper's port, which the API asks for `rackbond deploy status` and `rackbond notify`",
-    type: { kind: "text", pattern: /^https?:\/\/[0-9A-Za-z._:[\]-]{1,253}\/?$/, form: "http(s)://host:port" },
+    description:
+      "address of the keeper's port, which the API asks for `rackbond deploy status` and `rackbond notify`; several are separated by commas",
+    type: {
+      kind: "text",
+      pattern: /^(?:https?:\/\/[0-9A-Za-z._:[\]-]{1,253}\/?(?:,(?!$)|$)){1,64}$/,
+      form: "http(s)://host:port",
+    },
     default: undefined,
     secret: false,
   },

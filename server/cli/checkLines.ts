@@ -15,6 +15,7 @@ export function checkText(lines: readonly CheckLine[]): string {
 /** Prints the lines, or one line of JSON. The exit code is 1 if one of them fails. */
 export function printChecks(lines: readonly CheckLine[], isJson: boolean): void {
   const hasFailed = lines.some(({ state }) => state === "fail");
-  process.stdout.write(isJson ? `${jsonText({ hasFailed, checks: lines })}\n` : checkText(lines));
+  const checks = lines.map(({ watch: _, ...line }) => line);
+  process.stdout.write(isJson ? `${jsonText({ hasFailed, checks })}\n` : checkText(lines));
   if (hasFailed) process.exitCode = 1;
 }

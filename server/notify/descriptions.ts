@@ -31,6 +31,7 @@ export const SUBJECT_MEANINGS: Readonly<Record<Exclude<Subject, Deadline["kind"]
   Archive: "faults of an oracle's archive",
   GasLow: "[a gas key](../guide/running/notices.md#gas-keys) that lasts less than three days",
   Monitor: "a monitor nears a limit, has a change in a loan, or has a problem with readings or a report",
+  NetworkFault: "[a fault that `deploy status` finds](../guide/running/notices.md#the-network)",
   Unwatched: "a portal, node or oracle that failed three checks, or one with `--once`; every recipient gets this",
 };
 

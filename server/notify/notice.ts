@@ -57,6 +57,7 @@ export const SUBJECTS = [
   "ReportsStalled",
   "CollateralReport",
   "Monitor",
+  "NetworkFault",
   "Unwatched",
 ] as const;
 
@@ -84,12 +85,14 @@ export interface Notice {
   readonly task?: Task;
   /** It records something that has happened, so its end is no news. */
   readonly isRecord?: boolean;
+  /** Nobody is reminded of it while it lasts. */
+  readonly isToldOnce?: boolean;
 }
 
 /** How a notice changed since the last message. `changed` means a new severity or command; `lasting` is a reminder. */
 export type Change = "began" | "changed" | "lasting" | "ended";
 
-export interface NoticeUpdate extends Omit<Notice, "page" | "endText" | "task" | "isRecord">, Task {
+export interface NoticeUpdate extends Omit<Notice, "page" | "endText" | "task" | "isRecord" | "isToldOnce">, Task {
   readonly change: Change;
   readonly url: string;
 }

@@ -180,7 +180,7 @@ export function openOutbox({ file, portal, recipients, remindHours, log }: Outbo
 function changeOf(was: Notice, now: Notice, isLongAgo: boolean): Change | undefined {
   const hasNewCommand = now.task?.command !== undefined && !isDeepStrictEqual(was.task?.command, now.task.command);
   if (was.severity !== now.severity || hasNewCommand) return "changed";
-  return isLongAgo && now.severity !== "notice" ? "lasting" : undefined;
+  return isLongAgo && now.severity !== "notice" && now.isToldOnce !== true ? "lasting" : undefined;
 }
 
 /** A message with the most severe notice first and the ended ones last. */

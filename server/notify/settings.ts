@@ -6,10 +6,11 @@ import { Compile } from "typebox/compile";
 
 import { Failure } from "../base/failure.ts";
 import { readSettingsFile } from "../base/jsonFile.ts";
-import { readSecret } from "../keys/secrets.ts";
+import { isOpenToOthers, readSecret } from "../keys/secrets.ts";
 import { outboundUrl } from "../base/outbound.ts";
 import { strict } from "../protocol/schemaTypes.ts";
 import { ROLE_FILTERS, type RoleFilter } from "../schemas/deadlines.ts";
+import type { Target } from "../status/checks.ts";
 import { typedAddress } from "../wording/typedAddress.ts";
 import type { GasKeys } from "./gas.ts";
 import { mailRecipient } from "./mail.ts";
@@ -33,6 +34,16 @@ const NotifyFile = Type.Object(
     agents: listOf(10_000),
     oracles: listOf(100),
     gasKeys: listOf(100),
+    network: Type.Optional(
+      Type.Object(
+        {
+          deployment: Type.Optional(Text),
+          onlyOracle: Type.Optional(Text),
+          allowPrivate: Type.Optional(Type.Boolean()),
+        },
+        strict,
+      ),
+    ),
     covenantMarginPercent: Type.Optional(Type.Number({ minimum: 0, maximum: 100 })),
     remindHours: Type.Optional(Type.Integer({ minimum: 1, maximum: 8760 })),
     recipients: Type.Array(
@@ -89,16 +100,29 @@ export interface Watched {
   readonly marginBps: number;
 }
 
+/** The network whose faults are told. */
+export interface WatchedNetwork extends Pick<Target, "api" | "rpc" | "allowPrivate" | "onlyOracle"> {
+  readonly deploymentFile: string | undefined;
+}
+
+/** What a program knows by itself, or from an oracle's folder. The file's own settings win. */
+export interface NotifyDefaults extends Pick<NotifyFile, "api" | "account"> {
+  readonly network?: Omit<WatchedNetwork, "api">;
+}
+
 export interface NotifySettings {
   readonly watched: Watched;
+  readonly network: WatchedNetwork | undefined;
   readonly remindHours: number;
   readonly recipients: readonly Recipient[];
   /** What the user should mend, although the program can run. */
   readonly warning: string | undefined;
 }
 
-/** `defaults` are for a program that knows by itself what to watch. */
-export function readNotifySettings(file: string, defaults: Pick<NotifyFile, "api" | "account"> = {}): NotifySettings {
+export function readNotifySettings(
+  file: string,
+  { network: ofFolder, ...defaults }: NotifyDefaults = {},
+): NotifySettings {
   const given = { ...defaults, ...readSettingsFile(file, validator) };
   const invalid = (why: string) => new Failure("Config_Invalid", `${file}: ${why}`);
   if (given.api === undefined) throw invalid('"api" is missing; add the address of the portal');
@@ -159,8 +183,27 @@ export function readNotifySettings(file: string, defaults: Pick<NotifyFile, "api
   };
 
   const { account, facilities = [], roles = [], agents = [], oracles = [], gasKeys = [] } = given;
-  if (account === undefined && facilities.length + roles.length + agents.length + oracles.length + gasKeys.length === 0)
-    throw invalid('nothing is watched; give an "account", "facilities", "roles", "agents", "oracles" or "gasKeys"');
+  const api = outboundUrl(given.api.replace(/\/?$/, "/"), `${file}: api`);
+  const readNetwork = (): WatchedNetwork | undefined => {
+    if (given.network === undefined && ofFolder === undefined) return undefined;
+    if (defaults.account !== undefined) throw invalid('only `rackbond notify` watches a network; remove "network"');
+    const rpc = given.rpc ?? ofFolder?.rpc;
+    if (rpc === undefined) throw invalid('"network" needs "rpc"; add the address of a node');
+    const { deployment, onlyOracle, allowPrivate } = given.network ?? { onlyOracle: ofFolder?.onlyOracle };
+    return {
+      api: api.href,
+      rpc,
+      deploymentFile: deployment === undefined ? ofFolder?.deploymentFile : resolve(dirname(file), deployment),
+      onlyOracle: onlyOracle && addressOf(onlyOracle),
+      allowPrivate: allowPrivate ?? ofFolder?.allowPrivate,
+    };
+  };
+  const network = readNetwork();
+  const listedCount = facilities.length + roles.length + agents.length + oracles.length + gasKeys.length;
+  if (account === undefined && network === undefined && listedCount === 0)
+    throw invalid(
+      'nothing is watched; give an "account", "facilities", "roles", "agents", "oracles", "gasKeys" or "network"',
+    );
   if (gasKeys.length > 0 && given.rpc === undefined) throw invalid('"gasKeys" needs "rpc"; add the address of a node');
   const groups = (["oracles", "keeper"] as const).filter((group) =>
     gasKeys.some((text) => text.toLowerCase() === group),
@@ -170,14 +213,14 @@ export function readNotifySettings(file: string, defaults: Pick<NotifyFile, "api
   if (new Set(recipients.map(({ key }) => key)).size < recipients.length)
     throw invalid("a recipient is listed twice; list it once, with all its subjects");
   const hasSecrets = given.rpc !== undefined || given.recipients.some(({ webhook }) => webhook !== undefined);
-  const isOpen = process.platform !== "win32" && (statSync(file).mode & 0o077) !== 0;
+  const isOpen = process.platform !== "win32" && isOpenToOthers(file, statSync(file).mode);
   return {
     warning:
       hasSecrets && isOpen
         ? `other users can read ${file}, and addresses of webhooks and nodes are often secret; run: chmod 600 ${file}`
         : undefined,
     watched: {
-      api: outboundUrl(given.api.replace(/\/?$/, "/"), `${file}: api`),
+      api,
       account: account === undefined ? undefined : addressOf(account),
       facilities: facilities.map(addressOf),
       roles: roles.map(roleOf),
@@ -188,6 +231,7 @@ export function readNotifySettings(file: string, defaults: Pick<NotifyFile, "api
       gasKeys: named.length === 0 ? groups : [...groups, [...new Set(named)]],
       marginBps: Math.round((given.covenantMarginPercent ?? 10) * 100),
     },
+    network,
     remindHours: given.remindHours ?? 12,
     recipients,
   };

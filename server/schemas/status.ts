@@ -70,7 +70,7 @@ export const KeeperProbeSchema = Type.Object(
   strict,
 );
 
-export const KeeperStatusSchema = Type.Object(
+const KeeperAnswerSchema = Type.Object(
   {
     state: Type.Unsafe<"unset" | "silent" | "running">({
       ...oneOf(["unset", "silent", "running"]),
@@ -83,9 +83,23 @@ export const KeeperStatusSchema = Type.Object(
   strict,
 );
 
+export const KeeperStatusSchema = Type.Object(
+  {
+    ...KeeperAnswerSchema.properties,
+    others: Type.Optional(
+      Type.Array(KeeperAnswerSchema, {
+        maxItems: 64,
+        description: "the further keepers, if RACKBOND_KEEPER_URL names several",
+      }),
+    ),
+  },
+  strict,
+);
+
 export type PeerStatus = Static<typeof PeerStatusSchema>;
 export type OracleStatus = Static<typeof OracleStatusSchema>;
 export type KeeperProbe = Static<typeof KeeperProbeSchema>;
+export type KeeperAnswer = Static<typeof KeeperAnswerSchema>;
 export type KeeperStatus = Static<typeof KeeperStatusSchema>;
 
 /** Another server's answer without the fields of later versions; undefined if it has another form. */

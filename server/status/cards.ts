@@ -7,7 +7,7 @@ const REBUILD = "run `rackbond deploy oracles`, and give the new oracles.json to
 
 /** Names the signers by their cards, and says where the list differs from the chain. */
 export function firmsOf(
-  { deployment, signers }: Network,
+  { deployment, signers }: Pick<Network, "deployment" | "signers">,
   list: CardList | undefined,
 ): { firms: Firm[]; findings: Finding[] } {
   const { cards } = verifyCardList(list ?? { cards: [] }, deployment.chainId);
@@ -18,10 +18,8 @@ export function firmsOf(
   });
   if (list === undefined) {
     const text = "not checked, because no list of their cards is published";
-    return {
-      firms,
-      findings: [{ state: "warn", text, remedy: `Collect the cards of \`rackbond oracle init\`, ${REBUILD}` }],
-    };
+    const remedy = `Collect the cards of \`rackbond oracle init\`, ${REBUILD}`;
+    return { firms, findings: [{ state: "warn", text, remedy, watch: { key: "cards", needs: ["chain"] } }] };
   }
 
   const unlisted = firms.filter(({ card }) => card === undefined);
@@ -34,6 +32,7 @@ export function firmsOf(
       state: isWrong ? "fail" : "warn",
       text: `the list has no valid card of ${namesOf(unlisted)}, so that is not checked, and new agents send it nothing`,
       remedy: `Get each missing card from \`rackbond oracle init\`, ${REBUILD}`,
+      watch: { key: "cards", needs: ["chain"] },
     });
   }
   for (const { name, reportAddress } of others)
@@ -41,6 +40,7 @@ export function firmsOf(
       state: "warn",
       text: `the list has a card of ${name} (${reportAddress}), which is no signer on the chain`,
       remedy: `Finish the change of signers, or take that card out; then ${REBUILD}`,
+      watch: { key: `${reportAddress}/noSigner`, needs: ["chain"] },
     });
   return { firms, findings };
 }

@@ -3,71 +3,122 @@ import { Failure, messageOf } from "../base/failure.ts";
 import { isPrivateHost } from "../base/outbound.ts";
 import { connectChain } from "../chain/provider.ts";
 import { parseDeployment, type Deployment } from "../protocol/deployment.ts";
-import { parseCardList, type CardList } from "../protocol/oracleCards.ts";
+import { parseCardList, verifyCardList, type CardList } from "../protocol/oracleCards.ts";
 import { KEEPER_STATUS_PATH, KeeperStatusSchema, type KeeperStatus } from "../schemas/status.ts";
-import { checked, type CheckLine, type Finding } from "./findings.ts";
 import { TIMEOUT_MS, serverAt, type Server } from "./asking.ts";
 import { firmsOf } from "./cards.ts";
+import { judgeCertificates, listPorts, readCertificates } from "./certificates.ts";
 import { bondFindings, gasFindings, readGasKeys, reportFindings, roleFinding, type GasKey } from "./contracts.ts";
 import { differenceFindings } from "./differences.ts";
-import { chainFinding, isOfDeployment, readNetwork, type Network } from "./network.ts";
+import { checked, type CheckLine, type Finding } from "./findings.ts";
+import { checkKeepers, listKeepers } from "./keepers.ts";
+import { chainFinding, isOfDeployment, isSameAddress, readNetwork, type Firm, type Network } from "./network.ts";
 import { askOracle, oracleFindings } from "./oracles.ts";
-import { keeperFinding, newestReportOf, portalAway, portalFinding, type NewestReport } from "./portal.ts";
+import { newestReportOf, portalAway, portalFinding, type NewestReport } from "./portal.ts";
+
+// All checks of a network, for `rackbond deploy status` and `rackbond notify`. They only read.
 
 export interface Target {
   readonly api: string;
-  readonly rpc: string;
+  readonly rpc: string | readonly string[];
+  /** The user's own deployment, with which the portal's is compared. */
   readonly deployment?: Deployment | undefined;
+  /** The user's own list of cards. */
   readonly listFile?: string | undefined;
   readonly allowPrivate?: boolean | undefined;
+  /** The report address of the only oracle that matters. The platform's services and the reports are then left out. */
+  readonly onlyOracle?: string | undefined;
+}
+
+/** What a check has learned. The next one uses it in place of a portal or a node that is away. */
+export interface Known {
+  readonly deployment?: Deployment | undefined;
+  readonly list?: CardList | undefined;
+  readonly signers?: readonly string[] | undefined;
+}
+
+export interface Checked {
+  readonly lines: CheckLine[];
+  readonly known: Known;
+  /** What could not be learned, in the names that a line's `watch.needs` uses. */
+  readonly unknown: ReadonlySet<string>;
 }
 
 /** What a portal that answers has said. */
 interface PortalFacts {
   readonly server: Server;
+  readonly served: Deployment;
   readonly list: CardList | undefined;
   readonly keeper: KeeperStatus | undefined;
   readonly newest: NewestReport | undefined;
 }
 
-const SUBJECTS = ["Chain", "Oracles", "Reports", "Portal", "Keeper", "Bonds", "Gas", "Roles"] as const;
+/** What the checks start from. */
+interface Facts {
+  readonly deployment: Deployment | undefined;
+  readonly network: Network | undefined;
+  readonly portal: PortalFacts | undefined;
+  readonly known: Known;
+}
+
+const SUBJECTS = ["Chain", "Oracles", "Reports", "Portal", "Keeper", "Certificates", "Bonds", "Gas", "Roles"] as const;
 type Subject = (typeof SUBJECTS)[number];
 type Checks = Partial<Record<Subject, () => Finding | Finding[] | Promise<Finding | Finding[]>>>;
+const PLATFORM_SUBJECTS: readonly Subject[] = ["Reports", "Portal", "Keeper", "Roles"];
 
-/** Says where a network stands. It only reads. */
-export async function checkNetwork(flags: Target): Promise<CheckLine[]> {
-  const own = flags.deployment;
-  const server = serverAt(flags.api, "--api", true);
+export async function checkNetwork(target: Target, before: Known = {}): Promise<Checked> {
+  const own = target.deployment;
+  const server = serverAt(target.api, "--api", true);
   const checks: Checks = {};
   const differences: Finding[] = [];
   const noPortal = (error: unknown) => void (checks.Portal = () => [portalAway(error), ...differences]);
   const served = await servedDeployment(server, own).catch(noPortal);
   if (own !== undefined && served !== undefined) differences.push(...differenceFindings(own, served));
-  const portal = served && (await askPortal(server).catch(noPortal));
-  const deployment = own ?? served;
+  const portal = served && (await askPortal(server, served).catch(noPortal));
+  const deployment = own ?? served ?? before.deployment;
   const noChain = (error: unknown) =>
-    void (checks.Chain = () => ({ state: "fail", text: messageOf(error), remedy: "Check --rpc" }));
+    void (checks.Chain = () => ({
+      state: "fail",
+      text: messageOf(error),
+      remedy: "Check the node and its address",
+      watch: { key: "away", unknown: ["Chain"] },
+    }));
   const limits = { startBlock: deployment?.startBlock ?? 0, timeoutMs: TIMEOUT_MS, patienceMs: TIMEOUT_MS };
-  const provider = deployment && (await connectChain(flags.rpc, deployment.chainId, limits).catch(noChain));
+  const provider = deployment && (await connectChain(target.rpc, deployment.chainId, limits).catch(noChain));
   try {
     const network = provider && (await readNetwork(deployment, provider).catch(noChain));
-    if (portal !== undefined) {
+    if (network !== undefined) checks.Chain = () => chainFinding(network);
+    if (portal !== undefined)
       checks.Portal = async () => [
         await portalFinding(server, network, portal.newest).catch(portalAway),
         ...differences,
       ];
-      checks.Keeper = () => keeperFinding(served!, portal.keeper, undefined);
-    }
-    if (network !== undefined) Object.assign(checks, await networkChecks(flags, network, portal));
+    // Operators get the portal's list, so the file's is read only in its absence.
+    const list = portal?.list ?? (target.listFile === undefined ? undefined : readCardList(target.listFile));
+    const known = {
+      deployment: served ?? before.deployment,
+      list: list ?? (portal === undefined ? before.list : undefined),
+      signers: network?.signers ?? before.signers,
+    };
+    const unknown = new Set([...(portal === undefined ? ["portal"] : []), ...(network === undefined ? ["chain"] : [])]);
+    Object.assign(checks, await prepareChecks(target, { deployment, network, portal, known }, unknown));
+
     const remedy =
       deployment === undefined ? "Give --deployment to check the chain and the oracles without it" : undefined;
-    const lacking = checks.Chain !== undefined && network === undefined ? "chain" : "portal";
-    const lines = SUBJECTS.map((subject): Promise<CheckLine[]> => {
-      const text = `not checked without the ${subject === "Keeper" ? "portal" : lacking}`;
-      const unchecked = (): Finding => ({ state: "warn", text, remedy: subject === "Chain" ? remedy : undefined });
+    const lacking = deployment !== undefined && network === undefined ? "chain" : "portal";
+    const isWhole = target.onlyOracle === undefined || deployment === undefined;
+    const checking = SUBJECTS.filter((subject) => isWhole || !PLATFORM_SUBJECTS.includes(subject)).map((subject) => {
+      const unchecked = (): Finding => ({
+        state: "warn",
+        text: `not checked without the ${subject === "Keeper" ? "portal" : lacking}`,
+        remedy: subject === "Chain" ? remedy : undefined,
+        watch: { unknown: [subject] },
+      });
       return checked(subject, checks[subject] ?? unchecked);
     });
-    return (await Promise.all(lines)).flat();
+    const lines = (await Promise.all(checking)).flat();
+    for (const name of lines.flatMap(({ watch }) => watch?.unknown ?? [])) unknown.add(name);
+    return { lines, known, unknown };
   } finally {
     provider?.destroy();
   }
@@ -82,52 +133,89 @@ async function servedDeployment(server: Server, own: Deployment | undefined): Pr
   return deployment;
 }
 
-async function askPortal(server: Server): Promise<PortalFacts> {
+async function askPortal(server: Server, served: Deployment): Promise<PortalFacts> {
   const [listed, keeper, newest] = await Promise.all([
     server.json("/v1/oracles"),
     server.get(KEEPER_STATUS_PATH, KeeperStatusSchema),
     newestReportOf(server),
   ]);
   const { cards } = Object(listed) as { cards?: unknown };
-  return { server, keeper, newest, list: Array.isArray(cards) ? parseCardList({ cards }) : undefined };
+  return { server, served, keeper, newest, list: Array.isArray(cards) ? parseCardList({ cards }) : undefined };
 }
 
-async function networkChecks(flags: Target, network: Network, portal: PortalFacts | undefined): Promise<Checks> {
-  // Operators get the portal's list, so the file's is read only in its absence.
-  const { listFile } = flags;
-  const { firms, findings } = firmsOf(
-    network,
-    portal?.list ?? (listFile === undefined ? undefined : readCardList(listFile)),
-  );
+/** The firms, and what is wrong with their list. Without the chain, the last known signers or the cards stand in. */
+function nameFirms({ deployment, network, portal, known }: Facts): { firms: Firm[]; findings: Finding[] } {
+  if (deployment === undefined) return { firms: [], findings: [] };
+  const listed = () => verifyCardList(known.list ?? { cards: [] }, deployment.chainId).cards;
+  const signers = known.signers ?? listed().map(({ reportAddress }) => reportAddress);
+  const { firms, findings } = firmsOf({ deployment, signers }, known.list);
   if (portal !== undefined && portal.list === undefined && firms.some(({ card }) => card !== undefined))
     findings.push({
       state: "warn",
       text: "the portal does not serve the list of cards, so operators cannot find the oracles",
       remedy: "The platform upgrades the API, and puts oracles.json beside its deployment file",
+      watch: { key: "unpublished", needs: ["portal", "chain"] },
     });
-  const isPrivateAllowed = flags.allowPrivate === true || isPrivateHost(new URL(flags.api));
-  const oracles = await Promise.all(firms.map((firm) => askOracle(network, firm, isPrivateAllowed)));
-  const keys = oracles.map(({ name, card, status: said }): GasKey => {
-    return { name, duty: "oracle", address: said?.gasAddress ?? card?.gasAddress };
-  });
-  const gasKeys = readGasKeys(network, [
-    ...keys,
-    { name: "the keeper", duty: "keeper", address: portal?.keeper?.keeper?.gasAddress },
+  return { firms, findings: network === undefined ? [] : findings };
+}
+
+/** Asks the oracles, and returns the checks that the facts allow. Adds the oracles that gave no answer to `unknown`. */
+async function prepareChecks(target: Target, facts: Facts, unknown: Set<string>): Promise<Checks> {
+  const { deployment, network, portal } = facts;
+  const { onlyOracle } = target;
+  const isWhole = onlyOracle === undefined;
+  const { firms, findings } = nameFirms(facts);
+  const isWatched = ({ signer }: Firm) => isWhole || isSameAddress(signer, onlyOracle);
+  const isAllAllowed = target.allowPrivate === true || isPrivateHost(new URL(target.api));
+  // A firm that names its own oracle trusts that card.
+  const isPrivateAllowed = (firm: Firm) => isAllAllowed || (!isWhole && isWatched(firm));
+
+  const certificates = readCertificates([
+    ...(isWhole ? [{ name: "the portal", url: target.api, isPrivateAllowed: true }] : []),
+    ...firms.filter(isWatched).flatMap((firm) => listPorts(firm, isPrivateAllowed(firm))),
   ]);
-  const keeperHourCount = await gasKeys.then(
-    (read) => read.at(-1)!.runway?.hourCount,
-    () => undefined,
-  );
-  return {
-    Chain: () => chainFinding(network),
-    Oracles: async () => [
-      ...(await oracleFindings(network, oracles, portal?.newest?.report.methodologyHash)),
-      ...findings,
-    ],
-    Reports: () => reportFindings(network, portal?.newest),
-    ...(portal && { Keeper: () => keeperFinding(network.deployment, portal.keeper, keeperHourCount) }),
-    Bonds: () => bondFindings(network, firms),
-    Gas: async () => gasFindings(await gasKeys),
-    Roles: () => roleFinding(network, portal?.server),
-  };
+  const checks: Checks = { Certificates: async () => judgeCertificates(await certificates) };
+  if (deployment === undefined) return checks;
+
+  const oracles = await Promise.all(firms.map((firm) => askOracle({ deployment }, firm, isPrivateAllowed(firm))));
+  for (const { signer, card, status, silence } of oracles) {
+    if (card === undefined) unknown.add(`card ${signer}`);
+    if (status === undefined) unknown.add(`status ${signer}`);
+    if (silence !== undefined) unknown.add(`answer ${signer}`);
+  }
+  const watched = oracles.filter(isWatched);
+  if (network !== undefined || watched.some(({ card }) => card !== undefined))
+    checks.Oracles = async () => {
+      const found = await oracleFindings(network, oracles, portal?.newest?.report.methodologyHash);
+      if (isWhole) return [...found, ...findings];
+      if (watched[0]?.card !== undefined)
+        return found.filter(({ watch }) => watch?.key?.startsWith(watched[0]!.signer));
+      return {
+        state: "fail",
+        text: `the oracle ${onlyOracle} ${watched.length === 0 ? "is no signer on the chain" : "has no card in the list"}`,
+        remedy: "Its firm runs `rackbond oracle check`",
+        watch: { key: "unlisted", unknown: ["Oracles"] },
+      };
+    };
+
+  const keepers = isWhole ? listKeepers(portal?.keeper) : [];
+  const keys: GasKey[] = [
+    ...watched.map(({ name, signer, card, status }): GasKey => {
+      return { name, holder: signer, duty: "oracle", address: status?.gasAddress ?? card?.gasAddress };
+    }),
+    ...keepers.map(({ name, keeper }, index): GasKey => {
+      return { name, holder: `keeper/${index}`, duty: "keeper", address: keeper?.gasAddress };
+    }),
+  ];
+  const gasKeys = network && readGasKeys(network, keys);
+  const keeperKeys = (await gasKeys?.catch(() => undefined))?.slice(watched.length) ?? [];
+  const gasHourCounts = keeperKeys.map(({ runway }) => runway?.hourCount);
+  if (portal !== undefined)
+    checks.Keeper = () => checkKeepers({ status: portal.keeper, served: portal.served, network, gasHourCounts });
+  if (network === undefined) return checks;
+  checks.Reports = () => reportFindings(network, portal?.newest);
+  checks.Bonds = () => bondFindings(network, watched);
+  checks.Gas = async () => gasFindings(await gasKeys!);
+  checks.Roles = () => roleFinding(network, portal?.server);
+  return checks;
 }

@@ -37,13 +37,22 @@ export async function reportFindings(
       answerOr(telemetry.configExpiresAt(), 0n),
       registry.lotCount(),
     ]);
-  if (haltedFromEpoch !== 0n) return [{ state: "fail", text: "telemetry is halted", remedy: `Follow ${INCIDENTS}` }];
+  if (haltedFromEpoch !== 0n)
+    return [
+      {
+        state: "fail",
+        text: "telemetry is halted",
+        remedy: `Follow ${INCIDENTS}`,
+        watch: { key: "halted", unknown: ["Reports"] },
+      },
+    ];
   if (configDigest === ZERO_BYTES32 || (expiresAt !== 0n && head.timeAt >= expiresAt))
     return [
       {
         state: "fail",
         text: "no set of oracles is in force, so no report is accepted",
         remedy: `The administrator calls setConfig (${INCIDENTS})`,
+        watch: { key: "config", unknown: ["Reports"] },
       },
     ];
 
@@ -57,13 +66,23 @@ export async function reportFindings(
       state: waitedSec > OVERDUE_SEC ? "fail" : "warn",
       text: `the hour that ended ${spanText(waitedSec)} ago has no report`,
       remedy: "Mend what the lines on oracles and gas name, or else have the firms read their logs",
+      watch: { key: "late", unknown: ["coverage"] },
     });
   else if (lastEpoch < startEpoch)
     findings.push({ state: "todo", text: `none yet; the first comes a few minutes after ${utcText(dueAt)}` });
   else if (reportedUntilAt < epochEndAt(lastEpoch))
-    findings.push({ state: "warn", text: `${ended}, and was skipped`, remedy: "Have the firms read their logs" });
+    findings.push({
+      state: "warn",
+      text: `${ended}, and was skipped`,
+      remedy: "Have the firms read their logs",
+      watch: { key: "skipped", unknown: ["coverage"] },
+    });
   else if (counts === undefined)
-    findings.push({ state: "ok", text: `${ended}; its GPUs are not checked, because the portal does not show it` });
+    findings.push({
+      state: "ok",
+      text: `${ended}; its GPUs are not checked, because the portal does not show it`,
+      watch: { unknown: ["coverage"] },
+    });
   else findings.push(coverageFinding(ended, counts, lotCount));
 
   if (lotCount === 0n)
@@ -83,7 +102,12 @@ function coverageFinding(ended: string, report: NewestReport, lotCount: bigint):
   }
   const text = `${ended}, with ${reportingCount} of ${counted(allCount, "GPU")}`;
   if (reportingCount === allCount) return { state: "ok", text };
-  return { state: "warn", text, remedy: "The operators run `rackbond agent check` on the hosts that are missing" };
+  return {
+    state: "warn",
+    text,
+    remedy: "The operators run `rackbond agent check` on the hosts that are missing",
+    watch: { key: "coverage", needs: ["coverage"] },
+  };
 }
 
 export async function bondFindings({ contracts, deployment }: Network, firms: readonly Firm[]): Promise<Finding[]> {
@@ -98,6 +122,7 @@ export async function bondFindings({ contracts, deployment }: Network, firms: re
       state: "warn",
       text: `the bond of ${namesOf(lacking)} is missing, too small or being withdrawn`,
       remedy: "Its firm runs `rackbond oracle bond`",
+      watch: { key: "short" },
     });
   else findings.push({ state: "ok", text: `all ${firms.length} oracles have the required bond` });
   if (symbol !== TEST_SYMBOL) return findings;
@@ -107,6 +132,8 @@ export async function bondFindings({ contracts, deployment }: Network, firms: re
 
 export interface GasKey {
   readonly name: string;
+  /** Names its holder for a program. */
+  readonly holder: string;
   readonly duty: GasDuty;
   /** Undefined if nothing names it. */
   readonly address: string | undefined;
@@ -125,16 +152,23 @@ export async function readGasKeys({ provider, contracts }: Network, keys: readon
 }
 
 export function gasFindings(keys: readonly ReadGasKey[]): Finding[] {
-  const known = keys.flatMap(({ name, runway }) => (runway === undefined ? [] : { name, runway }));
+  const known = keys.flatMap(({ name, holder, runway }) => (runway === undefined ? [] : { name, holder, runway }));
   const unknown = keys.filter(({ runway }) => runway === undefined);
   const findings: Finding[] = known
-    .map(({ name, runway }) => gasFinding(`the gas key of ${name}`, runway))
+    .map(({ name, holder, runway }) => ({
+      ...gasFinding(`the gas key of ${name}`, runway),
+      watch: { key: holder, needs: [`gas ${holder}`] },
+    }))
     .filter(({ state }) => state !== "ok");
   const [lowest] = known.toSorted((a, b) => a.runway.hourCount - b.runway.hourCount);
   if (findings.length === 0 && lowest !== undefined)
     findings.push(gasFinding(`the lowest of ${counted(known.length, "key")}, that of ${lowest.name},`, lowest.runway));
   if (unknown.length > 0)
-    findings.push({ state: "warn", text: `not checked for ${namesOf(unknown)}, whose gas address is not known` });
+    findings.push({
+      state: "warn",
+      text: `not checked for ${namesOf(unknown)}, whose gas address is not known`,
+      watch: { unknown: unknown.map(({ holder }) => `gas ${holder}`) },
+    });
   return findings;
 }
 

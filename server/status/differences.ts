@@ -24,6 +24,7 @@ export function differenceFindings(own: Deployment, served: Deployment): Finding
       state: "fail",
       text: `it gives its users other addresses than the file for ${shorten(faults.map(describeDifference))}`,
       remedy: "The platform checks at once which is right, and gives the API that deployment file",
+      watch: { key: "addresses" },
     });
   if (others.length > 0)
     findings.push({

@@ -11,6 +11,18 @@ export interface Finding {
   readonly text: string;
   /** What to do about it, as a sentence. */
   readonly remedy?: string | undefined;
+  /** It is not printed. */
+  readonly watch?: Watch;
+}
+
+/** What `rackbond notify` needs to follow a fault from one check to the next. */
+export interface Watch {
+  /** Names the fault within its subject, whatever its text says. A warning without a key is told to nobody. */
+  readonly key?: string;
+  /** The facts that the line rests on, besides its subject. The fault does not end while one of them is unknown. */
+  readonly needs?: readonly string[];
+  /** The facts, or whole subjects, that this line leaves unknown. */
+  readonly unknown?: readonly string[];
 }
 
 export interface CheckLine extends Finding {
@@ -26,6 +38,6 @@ export async function checked(
   try {
     return [await check()].flat().map((finding) => ({ subject, ...finding }));
   } catch (error) {
-    return [{ subject, state: "fail", text: messageOf(error) }];
+    return [{ subject, state: "fail", text: messageOf(error), watch: { unknown: [subject] } }];
   }
 }

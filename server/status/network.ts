@@ -46,13 +46,16 @@ export function chainFinding({ deployment: { chainId }, head, headAgeSec }: Netw
     return {
       state: "fail",
       text: `${text}, which is ${spanText(headAgeSec)} old`,
-      remedy: "Check the node of --rpc, this machine's clock, and whether the chain has stopped",
+      remedy: "Check the node, this machine's clock, and whether the chain has stopped",
+      // An old block shows neither late reports nor a server's lag.
+      watch: { key: "behind", unknown: ["chain", "Reports"] },
     };
   if (headAgeSec < -CLOCK_SEC)
     return {
       state: "warn",
       text: `${text}, which is ${spanText(-headAgeSec)} ahead of this machine's clock`,
       remedy: "Run an NTP client on this machine",
+      watch: { key: "clock" },
     };
   return { state: "ok", text };
 }

@@ -32,12 +32,21 @@ type Answering = Asked & { readonly status: OracleStatus };
 const NEW_CARD = "`rackbond oracle init`, and sends the new card to the platform";
 const CHECK = "`rackbond oracle check`";
 
-export async function askOracle({ deployment }: Network, firm: Firm, isPrivateAllowed: boolean): Promise<Asked> {
+export async function askOracle(
+  { deployment }: Pick<Network, "deployment">,
+  firm: Firm,
+  isPrivateAllowed: boolean,
+): Promise<Asked> {
   const { card, name, signer } = firm;
   if (card === undefined) return firm;
   const without = (state: Finding["state"], text: string, remedy: string) => ({
     ...firm,
-    finding: { state, text, remedy },
+    finding: {
+      state,
+      text,
+      remedy,
+      watch: { key: `${signer}/address`, needs: [`card ${signer}`, `answer ${signer}`] },
+    },
   });
   const elsewhere = (what: string) =>
     without("fail", `the card of ${name} leads to ${what}`, `Its firm corrects the URL with ${NEW_CARD}`);
@@ -66,13 +75,13 @@ export async function askOracle({ deployment }: Network, firm: Firm, isPrivateAl
   } catch (error) {
     if (codeOf(error) !== "Url_Private") return { ...firm, silence: messageOf(error) };
     const text = `${name} is not checked, because ${card.url} is in a private network`;
-    return without("warn", text, "Add --allow-private if that network is yours");
+    return without("warn", text, 'If that network is yours, add --allow-private, or "allowPrivate" for notify');
   }
 }
 
-/** `reportedHash` is the methodology of the newest report, which decides a tie. */
+/** `reportedHash` is the methodology of the newest report, which decides a tie. `network` is undefined without a node. */
 export async function oracleFindings(
-  network: Network,
+  network: Network | undefined,
   all: readonly Asked[],
   reportedHash: string | undefined,
 ): Promise<Finding[]> {
@@ -92,6 +101,14 @@ export async function oracleFindings(
   const findings = each.flatMap((one) => one.findings);
   const well = each.filter(({ one, findings: own }) => one.status !== undefined && own.length === 0);
   if (well.length === 0) return findings;
+  if (network === undefined)
+    return [
+      {
+        state: "warn",
+        text: `${well.length} of ${all.length} ${plural(well.length, "answers", "answer")}, but without the chain the check is not complete`,
+      },
+      ...findings,
+    ];
   const versions = new Intl.ListFormat("en-GB").format(new Set(well.map(({ one }) => one.status!.version)));
   const counts = `${well.length} of ${all.length} ${plural(well.length, "runs", "run")} ${versions}`;
   const text =
@@ -101,35 +118,52 @@ export async function oracleFindings(
   return [{ state: "ok", text }, ...findings];
 }
 
-async function ownFindings(network: Network, { name, card, status, aheadSec = 0 }: Answering): Promise<Finding[]> {
+async function ownFindings(
+  network: Network | undefined,
+  { signer, name, card, status, aheadSec = 0 }: Answering,
+): Promise<Finding[]> {
   const findings: Finding[] = [];
-  const lag = status.blockCount === null ? undefined : await lagText(network, status.blockCount);
+  const watch = (key: string, ...needs: string[]) => ({
+    key: `${signer}/${key}`,
+    needs: [`status ${signer}`, ...needs],
+  });
+  const lag =
+    status.blockCount === null || network === undefined ? undefined : await lagText(network, status.blockCount);
   if (status.blockCount === null)
     findings.push({
       state: "fail",
       text: `${name} is not ready: it lacks its database, its node or some events`,
       remedy: `Its firm reads its log, and runs ${CHECK}`,
+      watch: watch("unready"),
     });
   else if (lag !== undefined)
-    findings.push({ state: "warn", text: `${name} is ${lag}`, remedy: "Its firm checks its node" });
+    findings.push({
+      state: "warn",
+      text: `${name} is ${lag}`,
+      remedy: "Its firm checks its node",
+      watch: watch("lag", "chain"),
+    });
   else if (!status.isSigner)
     findings.push({
       state: "warn",
       text: `${name} has not read yet that it is a signer`,
       remedy: `If this lasts, its firm runs ${CHECK}`,
+      watch: watch("unaware"),
     });
   // This machine's clock or the newest block can be the one that is off, so an oracle is wrong only against both.
-  if (Math.min(Math.abs(aheadSec), Math.abs(aheadSec + network.headAgeSec)) > CLOCK_SEC)
+  if (network !== undefined && Math.min(Math.abs(aheadSec), Math.abs(aheadSec + network.headAgeSec)) > CLOCK_SEC)
     findings.push({
       state: "fail",
       text: `the clock of ${name} is ${spanText(Math.abs(aheadSec))} ${aheadSec > 0 ? "ahead" : "behind"}`,
       remedy: "Its firm runs an NTP client on that machine",
+      watch: watch("clock", "chain"),
     });
   if (!isSameAddress(status.gasAddress, card!.gasAddress))
     findings.push({
       state: "warn",
       text: `${name} pays with ${status.gasAddress}, but its card names ${card!.gasAddress}, which others fund and watch`,
       remedy: `Its firm runs ${NEW_CARD}`,
+      watch: watch("gasAddress"),
     });
   return findings;
 }
@@ -147,7 +181,8 @@ function methodologyFindings(answering: readonly Answering[], reportedHash: stri
         const others = answering.filter(({ status }) => status.methodologyHash !== methodologyHash);
         const text = `${name} has another methodology (${methodologyHash.slice(0, 10)}…) than ${namesOf(others)}, so they refuse each other's reports`;
         const remedy = "Its firm copies the platform's methodology.json, and restarts the oracle";
-        return [signer, { state: "fail", text, remedy }];
+        const needs = [signer, ...others.map((one) => one.signer)].map((one) => `status ${one}`);
+        return [signer, { state: "fail", text, remedy, watch: { key: `${signer}/methodology`, needs } }];
       }),
   );
 }
@@ -158,6 +193,7 @@ function reachFindings({ signer, name, card, silence }: Asked, answering: readon
   const askers = answering.filter((one) => one.signer !== signer && one.status.isSigner);
   const byState = Map.groupBy(askers, (one) => stateOf(one) ?? "unknown");
   const isReached = byState.has("reached");
+  const watch = { key: `${signer}/silent`, needs: [`card ${signer}`] };
   if (silence !== undefined)
     return [
       isReached
@@ -165,11 +201,13 @@ function reachFindings({ signer, name, card, silence }: Asked, answering: readon
             state: "fail",
             text: `${name} does not answer at its public address (${silence}), although its peers last reached it`,
             remedy: "Its firm starts the oracle if it has just stopped, or else checks its proxy and firewall",
+            watch,
           }
         : {
             state: "fail",
             text: `${name} does not answer (${silence})`,
             remedy: `Its firm starts \`rackbond oracle\`, or reads its log and runs ${CHECK}`,
+            watch,
           },
     ];
   const port = `the peer port of ${name}`;
@@ -193,6 +231,9 @@ function reachFindings({ signer, name, card, silence }: Asked, answering: readon
   return [...byState].flatMap(([state, group]) => {
     if (state === "reached") return [];
     const [text, remedy] = words(namesOf(group))[state];
-    return { state: state === "unknown" ? "warn" : "fail", text, remedy };
+    const key = `${signer}/peer/${state}`;
+    const needs = [`answer ${signer}`, ...group.map((one) => `status ${one.signer}`)];
+    if (state === "unknown") return { state: "warn", text, remedy, watch: { key, needs, unknown: [`peer ${signer}`] } };
+    return { state: "fail", text, remedy, watch: { key, needs: [...needs, `peer ${signer}`] } };
   });
 }

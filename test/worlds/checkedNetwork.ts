@@ -32,7 +32,7 @@ export async function openCheckedNetwork({
   cast,
   provider,
   folder,
-}: Awaited<ReturnType<typeof startDeployed>>) {
+}: Pick<Awaited<ReturnType<typeof startDeployed>>, "deployment" | "cast" | "provider" | "folder">) {
   const closing = openClosing();
   const { chainId, addresses } = deployment;
   const service = { version: "9.9.9", chainId: String(chainId), telemetry: addresses.telemetry };
@@ -112,5 +112,16 @@ export async function openCheckedNetwork({
     return await app.listen(LOOPBACK);
   };
 
-  return { firms, places, keeper, keeperProbe, probe, publish, openPortal, setBalance, close: () => closing.close() };
+  return {
+    firms,
+    places,
+    keeper,
+    keeperUrl,
+    keeperProbe,
+    probe,
+    publish,
+    openPortal,
+    setBalance,
+    close: () => closing.close(),
+  };
 }

@@ -8,6 +8,7 @@ import {
   ORACLE_STATUS_PATH,
   OracleStatusSchema,
   knownPartOf,
+  type KeeperAnswer,
   type KeeperProbe,
   type KeeperStatus,
   type OracleStatus,
@@ -20,7 +21,7 @@ import { HttpProblem } from "../problems.ts";
 /** What an oracle knows about itself. Reading it causes no request to a peer or to the voting process. */
 export type OwnStatus = () => Omit<OracleStatus, "blockCount">;
 
-const KEEPER_LIMITS = { timeoutMs: 5_000, limitBytes: 4096, isPrivateAllowed: true, isPrivateHttpAllowed: true };
+const KEEPER_LIMITS = { timeoutMs: 5_000, limitBytes: 1 << 20, isPrivateAllowed: true, isPrivateHttpAllowed: true };
 /** All visitors share the keeper's answer for this time. */
 const KEPT_MS = 2_000;
 
@@ -67,16 +68,24 @@ export function statusRoutes(
   );
 }
 
+function keeperStatusAt(urls: string | undefined): () => Promise<KeeperStatus> {
+  if (urls === undefined) return () => Promise.resolve({ state: "unset", keeper: null });
+  const keepers = urls.split(",").map(followKeeper);
+  return async () => {
+    const [first, ...others] = await Promise.all(keepers.map((read) => read()));
+    return others.length === 0 ? first! : { ...first!, others };
+  };
+}
+
 /** The keeper's address is private, so no answer repeats it or an error's text. */
-function keeperStatusAt(url: string | undefined): () => Promise<KeeperStatus> {
-  if (url === undefined) return () => Promise.resolve({ state: "unset", keeper: null });
+function followKeeper(url: string): () => Promise<KeeperAnswer> {
   let last: KeeperProbe | null = null;
-  let kept: Promise<KeeperStatus> | undefined;
+  let kept: Promise<KeeperAnswer> | undefined;
   const probe = async () => {
     const { body } = await ask(new URL("/ready", url), KEEPER_LIMITS);
     return knownPartOf(KeeperProbeSchema, JSON.parse(body.toString()));
   };
-  const read = async (): Promise<KeeperStatus> => {
+  const read = async (): Promise<KeeperAnswer> => {
     const keeper = await probe().catch(() => undefined);
     last = keeper ?? last;
     setTimeout(() => (kept = undefined), KEPT_MS).unref();

@@ -4,16 +4,21 @@ import { Command, InvalidArgumentError, Option } from "commander";
 
 import { Failure, messageOf } from "../../base/failure.ts";
 import { takeLock } from "../../base/lock.ts";
+import { watchNetwork } from "../../notify/network.ts";
 import { updateOf } from "../../notify/notice.ts";
 import { messageWith, openOutbox } from "../../notify/outbox.ts";
-import { readNotifySettings, type NotifySettings } from "../../notify/settings.ts";
+import { readNotifySettings, type NotifyDefaults, type NotifySettings } from "../../notify/settings.ts";
 import { startWatch } from "../../notify/watch.ts";
+import { CARD_FILE, readFolderSettings } from "../../oracle/folder.ts";
+import { storedCard } from "../../oracle/prepareFolder.ts";
 import { printResult, wholeNumber } from "../commandContext.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
-import { repeating } from "../service.ts";
+import { withFolder } from "../folderOption.ts";
+import { configWith, repeating, required } from "../service.ts";
 
 interface Options {
   readonly config: string;
+  readonly folder?: string;
   readonly state: string;
   readonly every: number;
   readonly once?: boolean;
@@ -24,11 +29,13 @@ interface Options {
 
 /** A source may fail in two checks in a row without a message, so that a restart wakes nobody. */
 const PATIENCE_COUNT = 3;
+/** A check of the network takes dozens of requests to the node, so a service makes it in every fifth turn, within this time. */
+const NETWORK_SEC = 300;
 const log = (line: string) => void process.stderr.write(`rackbond: notify: ${line}\n`);
 
-/** `rackbond notify`: watches an account, facilities and agents, and tells people by webhook and e-mail. */
+/** `rackbond notify`: watches an account, facilities, agents and a network, and tells people by webhook and e-mail. */
 export function notifyCommand(): Command {
-  return new Command("notify")
+  return withFolder(new Command("notify"), { service: "oracle", isEarly: true })
     .description(DESCRIPTIONS.notify)
     .requiredOption(
       "--config <file>",
@@ -44,11 +51,18 @@ export function notifyCommand(): Command {
 }
 
 async function run(options: Options): Promise<void> {
-  const settings = readNotifySettings(options.config);
+  const settings = readNotifySettings(options.config, options.folder === undefined ? {} : readDefaults(options.folder));
   if (settings.warning !== undefined) log(settings.warning);
   if (options.test === true && options.dryRun !== true) return sendTests(settings);
-  const check = startWatch(settings.watched, options.once === true || options.dryRun === true ? 1 : PATIENCE_COUNT);
-  if (options.dryRun === true) {
+  const file = resolve(options.state);
+  const isDryRun = options.dryRun === true;
+  const checkOthers = startWatch(settings.watched, options.once === true || isDryRun ? 1 : PATIENCE_COUNT);
+  const turnCount = Math.min(5, Math.floor(NETWORK_SEC / options.every));
+  const check =
+    settings.network === undefined
+      ? checkOthers
+      : watchNetwork(checkOthers, settings.network, { file: `${file}.network`, isDryRun, turnCount, log });
+  if (isDryRun) {
     const notices = [...(await check()).bySource.values()]
       .flat()
       .filter(({ subject }) => settings.recipients.some(({ subjects }) => subjects.has(subject)));
@@ -60,7 +74,6 @@ async function run(options: Options): Promise<void> {
     process.stdout.write(`${lines.join("\n") || "nothing needs attention"}\n`);
     return;
   }
-  const file = resolve(options.state);
   const release = takeLock(`${file}.lock`, {
     code: "Notify_InUse",
     what: file,
@@ -79,6 +92,24 @@ async function run(options: Options): Promise<void> {
   } finally {
     release();
   }
+}
+
+/** The platform's folder, which also has the API, watches the whole network. Another firm's watches its own oracle. */
+function readDefaults(folder: string): NotifyDefaults {
+  const config = configWith(["deploymentFile", "rpcUrls"]);
+  const { api } = readFolderSettings(folder)!;
+  const card = storedCard(folder);
+  if (api === undefined && card === undefined)
+    throw new Failure("Config_Card", `${folder} has no ${CARD_FILE}; make it with \`rackbond oracle init ${folder}\``);
+  return {
+    api: api?.["RACKBOND_PUBLIC_URL"]?.toString(),
+    network: {
+      rpc: required(config, "rpcUrls"),
+      deploymentFile: config.deploymentFile,
+      allowPrivate: config.privatePeers === "on",
+      onlyOracle: api === undefined ? card!.reportAddress : undefined,
+    },
+  };
 }
 
 async function sendTests({ recipients, watched }: NotifySettings): Promise<void> {

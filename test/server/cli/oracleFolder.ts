@@ -107,6 +107,7 @@ describe("an oracle firm's folder", function () {
     writeFileSync(at(FOLDER, "methodology.json"), methodology);
     copyFileSync(at("deployment.json"), at(FOLDER, "deployment.json"));
     await writeList("old", 1);
+    expect((await check()).textOf("Service")).to.equal("todo the oracle has not been started yet");
     const variables = { RACKBOND_GAS_KEY: "keystore:deployer.json", RACKBOND_CLOCK: "chain", RACKBOND_PORT: undefined };
     oracle = startProcess(world.folder, variables, ["oracle", "--folder", FOLDER]);
     expect(await oracle.ready()).to.equal(card.url);
@@ -114,6 +115,7 @@ describe("an oracle firm's folder", function () {
     expect(oracle.printed.said).to.contain("RACKBOND_GAS_KEY of the environment is not used");
     const { code, textOf } = await check();
     expect([code, textOf("Signer").slice(0, 4), textOf("Gas")]).to.deep.equal([1, "fail", "fail the gas key is empty"]);
+    expect(textOf("Service")).to.match(/^ok the oracle runs/);
     expect(textOf("Events")).to.match(/^ok .*first events/);
     expect([...tokenPaths]).to.deep.equal([]);
   });
@@ -149,7 +151,14 @@ describe("an oracle firm's folder", function () {
     const { code, said } = await run(["backup", "save", "backup", "--folder", FOLDER]);
     expect(code, said).to.equal(0);
     await oracle!.stop();
-    expect((await check()).textOf("Address")).to.match(/^warn nothing answers/);
+  });
+
+  it("fails its check once its oracle has stopped", async () => {
+    refusing = "/none";
+    const { code, textOf } = await check();
+    expect(textOf("Address")).to.match(/^warn nothing answers/);
+    expect(textOf("Service")).to.match(/^fail the oracle has run here, but does not answer/);
+    expect(code).to.equal(1);
   });
 
   it("gives the keeper its own key, and `prove` none", async () => {
