@@ -1,5 +1,6 @@
 import type { Lender } from "../../model/financing/advance.ts";
 import { siteObstacles } from "../../model/financing/covenants.ts";
+import { isOlder } from "../../older/marks.ts";
 import { max, min, sum } from "../../protocol/bigints.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
 import { filingAt } from "../../protocol/filingAt.ts";
@@ -63,7 +64,7 @@ async function testFacility(context: ActionContext, address: string, unit: Unit)
   const { contracts } = context;
   const [lender, lotIds] = await Promise.all([lenderAt(context, address), pledgedLots(contracts)(address)]);
   if (lender === undefined) return [WORDS.unchecked];
-  if (lender.isOlder || lotIds.length === 0) return [];
+  if (lotIds.length === 0 || (await isOlder("facility", contracts.facility(address)))) return [];
   const { minCoverageBps, maxLtvBps } = await contracts.facility(address).covenants();
   const terms = { address, countries: lender.countries, minCoverageBps };
   const found = await Promise.all([
