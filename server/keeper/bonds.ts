@@ -53,6 +53,7 @@ export function bondsKeeper(
   const follow = follower.follow({ names: CONTRACTS, events: EVENTS, open: openCases });
   let lookedAt: bigint | undefined;
   let busyUntilAt = 0n;
+  let servedCount = deployment.facilities.length;
 
   const slash = async (lotId: bigint, subject: string, { act }: Turn) => {
     if ((await slashOwed(contracts, lotId)) === undefined) return;
@@ -92,6 +93,9 @@ export function bondsKeeper(
 
   return async (turn: Turn): Promise<void> => {
     const { nowAt, actions } = turn;
+    // An added facility must get what it is owed before its first payment date or review.
+    if (servedCount !== deployment.facilities.length)
+      [lookedAt, servedCount] = [undefined, deployment.facilities.length];
     const isBusy = nowAt < busyUntilAt;
     if (!isBusy && lookedAt !== undefined && lookedAt <= nowAt && nowAt < lookedAt + QUIET_SEC) return;
     const cases = await follow(nowAt, () => !isBusy);

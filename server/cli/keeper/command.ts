@@ -9,6 +9,7 @@ import { keeperHealth } from "../../keeper/health.ts";
 import { startKeeper } from "../../keeper/keeper.ts";
 import { ReplacingSigner } from "../replacingSigner.ts";
 import { openSigner } from "../../keys/signer.ts";
+import { watchDeployment } from "../../chain/deploymentWatch.ts";
 import { feeRulesOf } from "../../chain/fees.ts";
 import { watchGas, type GasWatch } from "../../chain/gasWatch.ts";
 import { keepingOf } from "../../chain/keeping.ts";
@@ -170,7 +171,9 @@ async function run(options: Options): Promise<void> {
         process.stderr.write(
           "Warning: with --no-covenants this keeper ends no raise and no funding. Unless somebody else does, a sponsor can draw late and keep listed rent.\n",
         );
-      await repeating("keeper", () => health.during(turn).finally(searchBeside), everyMs);
+      const watch = watchDeployment({ file: required(config, "deploymentFile"), deployment, provider, log: say });
+      // It looks only between turns, because a payment date needs the leases that its turn read at the beginning.
+      await repeating("keeper", () => health.during(() => watch.look().then(turn)).finally(searchBeside), everyMs);
     }
   } finally {
     await closing.close();

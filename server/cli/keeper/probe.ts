@@ -26,7 +26,12 @@ export async function openProbe(config: Config, closing: Closing, keeper: Probed
   await requirePort(host, keeperPort, `with ${SETTINGS.keeperPort.env}`);
   const app = buildKeeperListener({
     config,
-    probe: () => ({ ...own, gasAddress, obstacle: health.obstacle() }),
+    probe: () => ({
+      ...own,
+      gasAddress,
+      obstacle: health.obstacle(),
+      facilities: deployment.facilities.map(({ address }) => address),
+    }),
     figures: () => ({ ...health.figures(), chainRequestCount: keeper.chainRequestCount() }),
     gas: () => gasFiguresOf(keeper.runway()),
   });

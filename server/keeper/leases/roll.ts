@@ -46,6 +46,7 @@ export function leaseRoll(
   const source = { names: ["leases"] as const, events: ["Opened", "Assigned"], open: openHistory };
   const follow = follower.follow(source);
   let scan: ReturnType<typeof scanLeases> | undefined;
+  let scannedCount = deployment.facilities.length;
   /** The leases that are read in every turn. */
   const watchedIds = new Set<bigint>();
   let history = openHistory();
@@ -102,6 +103,9 @@ export function leaseRoll(
     let isWhole = false;
     await isolate("events of the leases", async () => {
       const followed = await follow(nowAt, () => true);
+      // A scan finds the former debts only of the facilities that it began with.
+      if (scannedCount !== deployment.facilities.length)
+        [scan, scannedCount] = [undefined, deployment.facilities.length];
       scan = followed === undefined ? (scan ?? scanLeases(contracts, deployment)) : undefined;
       isWhole = (await scan?.readOn()) ?? true;
       const known = followed ?? scan!.history;

@@ -38,7 +38,7 @@ export type Facts = Awaited<ReturnType<typeof factsOf>>;
 export type Deal = NonNullable<Awaited<ReturnType<typeof dealOf>>>;
 
 export interface Readers {
-  readonly deployment: Pick<Deployment, "addresses" | "facilities">;
+  readonly deployment: Pick<Deployment, "addresses" | "facilities" | "indexFeeds">;
   readonly tokens: Tokens;
   readonly contractsAfter: (block: View["head"]) => Contracts;
 }

@@ -1,6 +1,7 @@
 import { LRUCache } from "lru-cache";
 
 import type { View } from "../../chain/events.ts";
+import { countEntries } from "../../protocol/deployment.ts";
 import { isOfRole, type Deadline, type RoleFilter } from "../../schemas/deadlines.ts";
 import { createdAt } from "../facility/deals.ts";
 import type { InView } from "../views.ts";
@@ -63,7 +64,7 @@ export function deadlineSources(view: InView, readers: Readers) {
   const byBlock = new LRUCache<string, Deadline[], View>({
     max: 4,
     ignoreFetchAbort: true,
-    fetchMethod: async (_hash, _stale, { context }) => deadlinesFrom(await factsOf(context, readers)),
+    fetchMethod: async (_key, _stale, { context }) => deadlinesFrom(await factsOf(context, readers)),
   });
   return {
     isFacility: (address: string) => view(async (now) => (await createdAt(now, address)) !== undefined),
@@ -71,7 +72,9 @@ export function deadlineSources(view: InView, readers: Readers) {
     /** The earliest first. Commands have `PORTAL` in place of the portal's address. `viewer` is who is signed in. */
     deadlines: ({ account, role, facility, kind, isNear }: DeadlineFilter = {}, viewer?: string): Promise<Deadline[]> =>
       view(async (now) => {
-        const shared = await byBlock.forceFetch(now.head.hash, { context: now });
+        const shared = await byBlock.forceFetch(`${now.head.hash} ${countEntries(readers.deployment)}`, {
+          context: now,
+        });
         const own =
           account === undefined ? [] : credentialDuties(await credentialFactsOf(now, account, viewer === account));
         return [...shared, ...deadlinesOf(own, Number(now.head.time))]
