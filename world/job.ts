@@ -6,6 +6,7 @@ import { openClosing } from "../server/base/closing.ts";
 import { loadConfig } from "../server/base/config.ts";
 import { replaceFileSync } from "../server/base/disk.ts";
 import { messageOf } from "../server/base/failure.ts";
+import { watchDeployment } from "../server/chain/deploymentWatch.ts";
 import {
   connectChain,
   createStore,
@@ -167,6 +168,7 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
       onKeeperFailure: onRefusal,
     });
     closing.add(() => program.stop());
+    closing.add(watchDeployment({ file: deploymentFile, deployment: world.deployment, provider, log: say }).start());
     chain.failed.catch(() => program.provider.destroy());
     closing.add(() => opened?.stop());
     closing.add(() => turns.ended());

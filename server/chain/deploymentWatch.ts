@@ -39,6 +39,8 @@ export function watchDeployment({ file, deployment, provider, log }: WatchOption
   /** The stamp of the file when nothing in it was left to take. */
   let doneStamp: string | undefined;
   let isUnreadable = false;
+  /** The facilities that came from the file. The demo adds others by itself. */
+  const listed = new WeakSet(deployment.facilities);
   /** The warnings of the last look, by subject. They are not repeated while they hold. */
   let warned = new Map<string, string>();
 
@@ -74,6 +76,7 @@ export function watchDeployment({ file, deployment, provider, log }: WatchOption
             `the market ${market.id} is not served, because its terms do not fit its id or its facility; correct its entry`,
           );
       }
+      listed.add(taken);
       const { facilities } = deployment;
       deployment.facilities =
         known === undefined ? [...facilities, taken] : facilities.map((other) => (other === known ? taken : other));
@@ -105,7 +108,8 @@ export function watchDeployment({ file, deployment, provider, log }: WatchOption
     const warnings = new Map<string, string>();
     const isOwn = given.id === deployment.id && given.chainId === deployment.chainId;
     const isWaiting = isOwn && (await takeAdditions(given, warnings));
-    const changed = isOwn ? listChanges(deployment, given).join(", ") : "id or chain";
+    const used = { ...deployment, facilities: deployment.facilities.filter((one) => listed.has(one)) };
+    const changed = isOwn ? listChanges(used, given).join(", ") : "id or chain";
     if (changed !== "") warnings.set(changed, `a change of its ${changed} takes effect only at a restart`);
     for (const [subject, text] of warnings) if (!warned.has(subject)) log(`warning: ${file}: ${text}`);
     [warned, doneStamp] = [warnings, isWaiting ? undefined : stamp];

@@ -126,7 +126,8 @@ async function serve({ deployment, provider, cast, as }: Scene, address: string)
   const length = Number(await facility.classCount());
   const classTokens = await Promise.all(Array.from({ length }, (_, index) => facility.classToken(index)));
   const added = { ...deployment, facilities: [{ address, classTokens, prices: [], markets: [] }] };
-  deployment.facilities.push(...(await withImplementations(provider, added)).facilities);
+  const { facilities } = await withImplementations(provider, added);
+  deployment.facilities.push(...facilities);
 }
 
 function inTokenOf({ provider, addresses }: Scene, { asset }: Dossier) {
