@@ -29,7 +29,7 @@ import {
 // not recorded, because sending one twice does no harm.
 
 /** The sender of a verb. What interrupted commands left is settled before the verb gets it. */
-export type VerbSender = Sender & Pick<RecordingSender, "during">;
+export type VerbSender = Sender & Pick<RecordingSender, "during" | "reported">;
 
 /** A command that is about to send, and the places where earlier commands may have left work. */
 export interface Attempt {

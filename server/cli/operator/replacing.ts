@@ -7,7 +7,6 @@ import type { Hex } from "../../protocol/bytes.ts";
 import { namesOf } from "../../protocol/telemetry/boardNames.ts";
 import { identityLines } from "../../protocol/telemetry/identityTree.ts";
 import { filesIn, openFiles } from "../../store/files.ts";
-import { commandLine } from "../multisig/turn.ts";
 import type { VerbContext, VerbResult } from "../verb.ts";
 import { keepBoards, keptBoards } from "./boardFiles.ts";
 import { handOver, requireReachable, type HandOver } from "./handOver.ts";
@@ -21,7 +20,7 @@ export interface Replacing {
   readonly publish: string;
 }
 
-type Handing = Pick<HandOver, "oracles" | "isPrivateAllowed" | "onProgress">;
+export type Handing = Required<Pick<HandOver, "oracles" | "isPrivateAllowed" | "onProgress" | "change">>;
 
 /** Replaces one board of a lot, and hands the new identities to the oracles. */
 export async function replace(context: VerbContext, options: Replacing, handing: Handing): Promise<VerbResult> {
@@ -50,26 +49,23 @@ export async function replace(context: VerbContext, options: Replacing, handing:
       return undefined;
     },
   };
+  const { oracles, change } = handing;
+  const command = change.publishLine(lotId, oracles, ...(handing.isPrivateAllowed ? ["--allow-private"] : []));
+  let handedTo = 0;
   const publish: LateStep = {
     label: PUBLISH,
-    command: commandLine(
-      ...`operator publish --lot ${lotId} --publish`.split(" "),
-      folder,
-      "--oracles",
-      handing.oracles.join() || "URLS",
-      ...(handing.isPrivateAllowed ? ["--allow-private"] : []),
-    ),
-    run: () => handOver({ ...handing, files: filesIn(folder), lotId, identityRoot }).then(() => undefined),
+    command,
+    async run() {
+      handedTo = (await handOver({ ...handing, files: filesIn(folder), lotId, identityRoot })).length;
+      return undefined;
+    },
   };
-  const handedTo = handing.oracles.length; // the step fails unless all of them take the identities
   const result = await context.carryOut({
     ...plan,
-    steps: [keep, ...plan.steps, ...(handedTo > 0 || context.saveBatch !== undefined ? [publish] : [])],
+    steps: [keep, ...plan.steps, ...(oracles.length > 0 || context.saveBatch !== undefined ? [publish] : [])],
     outcome: () => ({ identityRoot, nodeId: board.nodeId, handedTo }),
   });
-  if (handedTo === 0 && !context.isDryRun)
-    process.stderr.write(
-      `no oracle has the new identities, and without them the lot reports nothing: rackbond operator publish --lot ${lotId} --oracles …\n`,
-    );
+  if (oracles.length === 0 && !context.isDryRun)
+    process.stderr.write(`no oracle has the new identities, and without them the lot reports nothing: ${command}\n`);
   return result;
 }

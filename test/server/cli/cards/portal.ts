@@ -28,6 +28,8 @@ describe("a user's commands, with only a portal and a node", () => {
   let cards: OracleCard[];
   let served: { deployment: Deployment; cards: readonly OracleCard[] | null };
   let handedTo: string[];
+  /** The oracles that do not take a list, each with its status. With 0 it never answers. */
+  let failing: Record<string, number>;
   let model: string;
   const registry = () => contractsAt(world.deployment.addresses, world.provider).registry;
   const sentCount = () => world.provider.getTransactionCount(world.cast.operator.address);
@@ -61,7 +63,12 @@ describe("a user's commands, with only a portal and a node", () => {
   before(async () => {
     world = await startWorld();
     portal = await serve((request, response) => {
-      if (request.method === "PUT") handedTo.push(request.url!.split("/")[1]!);
+      const oracle = request.url!.split("/")[1]!;
+      if (request.method === "PUT" && oracle in failing) {
+        request.resume().on("end", () => failing[oracle] === 0 || response.writeHead(failing[oracle]!).end());
+        return;
+      }
+      if (request.method === "PUT") handedTo.push(oracle);
       const answers: Record<string, object> = {
         "/v1/deployment": served.deployment,
         "/v1/oracles": { cards: served.cards, reason: "it was not copied" },
@@ -81,6 +88,7 @@ describe("a user's commands, with only a portal and a node", () => {
   beforeEach(() => {
     served = { deployment: world.deployment, cards };
     handedTo = [];
+    failing = {};
     rmSync(join(world.folder, ".rackbond"), { recursive: true, force: true });
   });
   after(async () => {
@@ -188,5 +196,49 @@ describe("a user's commands, with only a portal and a node", () => {
     const { CLOSED } = PERMITS;
     await send(authority.setTargetFunctionRole(deployment.addresses.facilities, [selectorOf(CLOSED)], CLOSED.roleId));
     expect((await pinned()).saved.facilities[0]!.markets).to.deep.equal(real.markets);
+  });
+
+  describe("while oracles are absent", () => {
+    const listing = (serial: string) => {
+      const { x, y } = pointOf(generateKeyPairSync("ec", { namedCurve: "prime256v1" }).privateKey);
+      writeFileSync(join(world.folder, "fleet.csv"), `serial,hostname,node_point\n${serial},new,${concat([x, y])}\n`);
+    };
+    const replacing = (lotId: string, old: string, serial: string) =>
+      `operator replace --lot ${lotId} --old ${old} --serial ${serial}`.split(" ");
+    let lotId: string;
+
+    it("register, swap and replace with a quorum, and do not wait for one that is stopped or silent", async () => {
+      listing("SN-2-000A");
+      failing = { d: 503 };
+      const { code, said, out } = await run(...registering(), "--json");
+      expect([code, said.includes("Warning: lot")], said).to.deep.equal([0, true]);
+      expect(JSON.parse(out)).to.include({ handedTo: 3 });
+      ({ lotId } = JSON.parse(out) as { lotId: string });
+      listing("SN-2-000B");
+      expect(await resultOf("operator", "swap", "--lot", lotId, "--devices", "fleet.csv")).to.include({ handedTo: 3 });
+      failing = { d: 0 };
+      expect(await resultOf(...replacing(lotId, "SN-2-000B", "SN-2-000C"))).to.include({ handedTo: 3 });
+      failing = { d: 400 };
+      expect((await run("operator", "publish", "--lot", lotId)).code, "publish needs all").to.equal(1);
+    });
+
+    it("fail below a quorum, with a command for the same shell, and let the next command run", async () => {
+      const shell = { HOME: world.folder, RACKBOND_GAS_KEY: `plain:${world.cast.operator.privateKey}` };
+      listing("SN-3-000A");
+      for (const args of [replacing(lotId, "SN-2-000C", "SN-2-000D"), registering()]) {
+        [failing, handedTo] = [{ c: 400, d: 400 }, []];
+        const { code, said } = await run(...args, "--rpc", world.rpcUrl);
+        expect([code, said.includes("did not receive the GPU list")], said).to.deep.equal([1, true]);
+        failing = {};
+        const advised = await runHere(
+          world.folder,
+          shell,
+          /When the others run: rackbond (.*)/.exec(said)![1]!.split(" "),
+        );
+        expect(advised.code, advised.said).to.equal(0);
+        expect(handedTo).to.have.members(["a", "b", "c", "d"]);
+      }
+      await resultOf("operator", "retire", "--lot", lotId);
+    });
   });
 });
