@@ -338,6 +338,19 @@ describe("a running facility, as its sponsor sees it", () => {
         );
     });
 
+    it("shows no coverage before a lot's first report, and says why a breach is open at full coverage", async () => {
+      const shown = await apiAt(program.apiUrl).request<Facility>("GET", `v1/facilities/${address}`);
+      const breached = { ...shown, breaches: [{ trigger: "Coverage" as const, subjectId: "1", openedAt: "1" }] };
+      const given = await servicing();
+      const rowWith = (changes: object) =>
+        servicingSheet(breached, { ...given, coverage: [{ ...given.coverage[0]!, coverageBps: 10_000, ...changes }] })
+          .flatMap(({ tables }) => tables.flatMap(({ rows }) => rows.map(({ cells }) => cells.join(" | "))))
+          .find((row) => row.startsWith("GPUs reporting"));
+      expect(given.coverage[0]).not.to.have.property("isUnreported");
+      expect(rowWith({ isUnreported: true })).to.match(/\| — \| In breach since .* No report has named the lot yet/);
+      expect(rowWith({})).to.match(/100\.00.* In breach since .* The limit is met again/);
+    });
+
     it("names the least value that meets the loan-to-value covenant", async () => {
       await sendAppraisal(as(world.cast.sponsor).valuation, address, [1n, 2n]);
       const { owedAssets, valueAssets, leastValueAssets } = (await servicing()).ltv!;
