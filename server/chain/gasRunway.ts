@@ -2,9 +2,9 @@ import { concat, formatEther, id, type JsonRpcProvider } from "ethers";
 
 import type { Telemetry } from "../../types/telemetry/Telemetry.ts";
 import { Failure } from "../base/failure.ts";
+import { readDataFee } from "../protocol/dataFee.ts";
 import { filingAt } from "../protocol/filingAt.ts";
 import { counted } from "../protocol/plural.ts";
-import { readDataFee } from "./dataFee.ts";
 
 // For how long a gas key can still pay. Checks, logs, metrics and notices all use this estimate.
 

@@ -1,7 +1,7 @@
 import { Transaction, type JsonRpcProvider } from "ethers";
 
-import { L1_FEES, readDataFee } from "../chain/dataFee.ts";
 import type { PlannedStep } from "./plan.ts";
+import { L1_FEES, readDataFee } from "../protocol/dataFee.ts";
 import { gasLimitOf, newestBlock, TRANSACTION_FEE_WEI } from "../protocol/gasLimit.ts";
 
 /** The fees that the chain asks now, wei for a unit of gas. */
