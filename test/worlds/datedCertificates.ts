@@ -38,6 +38,9 @@ export function openDatedCertificates() {
   const dateText = (days: number) => new Date(Date.now() + days * DAY_MS).toISOString().replace(/[-:T]|\.\d+/g, "");
 
   return {
+    /** For NODE_EXTRA_CA_CERTS of another process. */
+    authorityFile: join(folder, "ca"),
+
     /** A certificate that was issued so many days ago, and has so many left. */
     issue(ageDays: number, leftDays: number) {
       const dates = `-startdate ${dateText(-ageDays)} -enddate ${dateText(leftDays)}`;

@@ -29,7 +29,7 @@ const LATE = { share: 1 / 3, blockCount: 2 * BLOCKS_PER_SEC };
 /** Together they are the price that the guide's amounts of ether assume. */
 const [BASE_FEE_WEI, TIP_WEI] = [parseUnits("0.019", "gwei"), parseUnits("0.001", "gwei")];
 /** Every service has a turn within this time. */
-const TURN_MS = 45_000;
+export const TURN_MS = 45_000;
 
 export type PilotChain = Awaited<ReturnType<typeof startPilotChain>>;
 

@@ -89,7 +89,7 @@ export async function expectNoLostHour(pilot: Pilot): Promise<void> {
 }
 
 /** Waits until `deploy status` fails with a line that has the fault and its remedy, or until it passes. */
-async function untilStatus(pilot: Pilot, line?: RegExp): Promise<void> {
+export async function untilStatus(pilot: Pilot, line?: RegExp): Promise<void> {
   let text = "";
   const isSo = async () => {
     const status = await pilot.status();

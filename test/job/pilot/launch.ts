@@ -88,12 +88,15 @@ export async function registerAndAttest({ host, operator, auditor }: Pilot): Pro
   await auditor.follow("attest");
 }
 
-export async function reachFirstReport(pilot: Pilot): Promise<void> {
+export function countSteps(pilot: Pilot): void {
   const { steps } = pilot.ground;
   process.stdout.write(`      ${steps.length} steps to the first report\n`);
   expect(steps.length).to.be.at.most(MOST_STEP_COUNT);
   const firmStepCount = steps.filter(({ party }) => party === pilot.firmA.name).length + FIRM_MAIL_COUNT;
   expect(firmStepCount).to.be.at.most(MOST_FIRM_STEP_COUNT);
+}
+
+export async function reachFirstReport(pilot: Pilot): Promise<void> {
   const firstEpoch = Number(await pilot.contracts().telemetry.lastEpoch()) + 1;
   await pilot.chain.moveClock(firstEpoch * HOUR_SEC);
   expect(await pilot.passHour([pilot.host])).to.equal(GPU_COUNT);

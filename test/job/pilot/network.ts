@@ -13,7 +13,7 @@ import { generateHost } from "../../../world/exporter.ts";
 import { until } from "../../../world/until.ts";
 import { serve } from "../../server/agent/places.ts";
 import { CHAIN_ID, startPilotChain } from "./chain.ts";
-import { openParty, type Ground, type Party } from "./party.ts";
+import { guideInService, openParty, type Ground, type Party } from "./party.ts";
 
 // The pilot's parties, and what the guide leaves to them: faucets, mail and the passing of time.
 
@@ -24,8 +24,8 @@ export const GPU_COUNT = 8;
 export const ETHER = { deployer: "0.05", gasKey: "0.005", other: "0.001" };
 /** A report takes several steps, and a restarted keeper searches a year of blocks. */
 export const PATIENT = { limitMs: 480_000, everyMs: 1_000 };
-/** The pilot's clock stays behind the true one, so that nothing it signs is dated in the future. */
-const PAST_DAY_COUNT = 70;
+/** The pilot's clock begins near the true one, by which TLS checks a certificate. */
+const PAST_DAY_COUNT = 1;
 const GRACE_SEC = 120;
 
 export const dayText = (at: number) => new Date(at * 1000).toISOString().slice(0, 10);
@@ -44,7 +44,7 @@ export async function openPilot(folder: string, PATH: string, closing: Closing) 
   const provider = await connectChain(chain.url, CHAIN_ID);
   closing.add(() => provider.destroy());
   const portalUrl = await freeUrl();
-  const known: Ground["known"] = { PORTAL: portalUrl, IN_SERVICE: dayText(startAt) };
+  const known: Ground["known"] = { PORTAL: portalUrl, IN_SERVICE: guideInService() };
   const ground: Ground = { folder, chain, PATH, closing, known, steps: [] };
 
   async function addFirm(name: string) {
@@ -92,6 +92,8 @@ export async function openPilot(folder: string, PATH: string, closing: Closing) 
   const contracts = () => contractsAt(deployment().addresses, provider);
   const fromPortal = async <T>(path: string) => (await (await fetch(portalUrl + path)).json()) as T;
 
+  let lastReportAt = 0;
+
   /**
    * Ends the hour once the hosts have measured in it, and returns how many GPUs its report counts. The clock skips the
    * rest of the hour, and the oracles' wait for late readings.
@@ -110,6 +112,7 @@ export async function openPilot(folder: string, PATH: string, closing: Closing) 
     await chain.moveClock((epoch + 1) * HOUR_SEC + GRACE_SEC - 10);
     const { telemetry } = contracts();
     await until(async () => (await telemetry.lastEpoch()) >= epoch, `the report of hour ${epoch}`, PATIENT);
+    lastReportAt = chain.nowAt();
     await chain.moveClock(chain.nowAt() + GRACE_SEC);
     type Hours = { items: { epoch: string; devicesReportingCount: string }[] };
     const shown = async () => (await fromPortal<Hours>("/v1/epochs")).items.find((one) => one.epoch === String(epoch));
@@ -127,6 +130,7 @@ export async function openPilot(folder: string, PATH: string, closing: Closing) 
     contracts,
     fromPortal,
     passHour,
+    lastReportAt: () => lastReportAt,
     makeKey,
     platform: await addFirm("Platform"),
     firmA: await addFirm("Firm A"),

@@ -18,11 +18,14 @@ const CLOCK = pathToFileURL(join(import.meta.dirname, "clock.ts")).href;
 /** A service says where it serves, the keeper its address, and an agent where its metrics are. */
 const STARTED = /rackbond: (?:\w+ at http|keeper 0x)|metrics are served/;
 
+const guide = () => readFileSync("docs/guide/running/pilot.md", "utf8");
+
+/** The first day of service that the guide gives as its example. */
+export const guideInService = () => /first day of service, as in ([\d-]+)/.exec(guide())![1]!;
+
 /** The guide's blocks of commands, by their names. */
 export function guideBlocks(): Map<string, string> {
-  const marked = blocks(readFileSync("docs/guide/running/pilot.md", "utf8")).filter(({ info }) =>
-    info.startsWith(PREFIX),
-  );
+  const marked = blocks(guide()).filter(({ info }) => info.startsWith(PREFIX));
   return new Map(marked.map(({ info, code }) => [info.slice(PREFIX.length), code]));
 }
 
@@ -100,14 +103,15 @@ export async function openParty(ground: Ground, name: string, own: Variables = {
     /** Runs a block of the guide, whatever its exit code. */
     attempt: (block: string, more?: Variables) => run(linesOf(block), more),
     /** Runs a block of the guide, which must succeed at its first try, and returns what it printed. */
-    async follow(block: string, more?: Variables): Promise<string> {
-      const { code, out } = await run(linesOf(block), more);
+    async follow(block: string, more?: Variables, adapt = (lines: string) => lines): Promise<string> {
+      const { code, out } = await run(adapt(linesOf(block)), more);
       expect(code, `${name}, ${block}:\n${out.slice(-3000)}`).to.equal(0);
       return out;
     },
     /** Starts the service of a block of the guide. */
     start: (block: string, more?: Variables) => serve(block, linesOf(block), more),
     stop: (service: string) => services.get(service)!.stop(),
+    readLog: (service: string) => readFileSync(logFile(service), "utf8"),
     read: (file: string) => readFileSync(join(folder, file), "utf8"),
     /** Hands a file or a folder to another party, as by mail. */
     send(file: string, to: { readonly folder: string }, as = file): void {

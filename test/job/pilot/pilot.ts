@@ -10,6 +10,7 @@ import * as changes from "./changes.ts";
 import * as deal from "./deal.ts";
 import * as launch from "./launch.ts";
 import { openPilot, type Pilot } from "./network.ts";
+import { noticeFaults, openWatcher, type Watcher } from "./notices.ts";
 import { PROVIDER_KEY, guideBlocks } from "./party.ts";
 import * as portal from "./portal.ts";
 
@@ -22,6 +23,7 @@ describe("a pilot of separate firms, as its guide says", function () {
   const closing = openClosing();
   let folder: string;
   let pilot: Pilot;
+  let watcher: Watcher;
   let isDone = false;
 
   before(async () => {
@@ -42,9 +44,18 @@ describe("a pilot of separate firms, as its guide says", function () {
   it("deploys from the cards", () => launch.deploy(pilot));
   it("starts the servers from their folders", () => launch.startServers(pilot));
   it("registers and attests a lot with only the portal's address", () => launch.registerAndAttest(pilot));
-  it("reaches the first report in 20 steps, and four for a firm", () => launch.reachFirstReport(pilot));
+  it("needs 20 steps for the first report, and four for a firm", () => launch.countSteps(pilot));
+  it("opens a lease", () => deal.openLease(pilot));
+  it("creates the facility, which the running servers take", () => deal.createFacility(pilot));
+  it("admits a new investor, who subscribes", () => deal.subscribe(pilot));
+  it("pays the operator the price of its lot, and warns that it is in no report yet", () => deal.draw(pilot));
+  it("keeps the deal healthy until the first report", () => deal.stayHealthy(pilot));
+  it("reaches the first report", () => launch.reachFirstReport(pilot));
+  it("lends against its shares within ten minutes of that report", () => deal.borrowSoon(pilot));
   it("passes the checks of a firm and the platform, and takes a bond", () => launch.passChecks(pilot));
   it("passes an agent's check, which fails with the portal as its oracle", () => launch.checkAgent(pilot));
+  it("tells once of an expiring certificate, a stopped keeper and two stopped oracles", async () =>
+    await noticeFaults(pilot, (watcher = await openWatcher(pilot))));
   it("registers a lot in the portal", () => portal.registerInPortal(pilot));
   it("shows a healthy host as reporting", () => portal.showHealthyHosts(pilot));
   it("reports with an oracle of 0.7.0 beside three new ones", () => changes.runBesideOlder(pilot));
@@ -54,13 +65,11 @@ describe("a pilot of separate firms, as its guide says", function () {
   it("has lost no hour", () => changes.expectNoLostHour(pilot));
   it("names five faults in the status, each with its remedy", () => changes.nameFaults(pilot));
   it("follows a year's worth of blocks", () => pilot.chain.addYearOfBlocks());
-  it("opens a lease", () => deal.openLease(pilot));
-  it("creates the facility", () => deal.createFacility(pilot));
-  it("admits a new investor, who subscribes", () => deal.subscribe(pilot));
-  it("pays the operator the price of its lot", () => deal.draw(pilot));
+  it("tells once of a second deal that the keeper lacks", () => deal.createSecondFacility(pilot, watcher));
+  it("closes that deal", () => deal.closeSecondDeal(pilot));
   it("takes the investor's first order from the command line", () => deal.order(pilot));
   it("takes its first buy order from the portal", () => portal.orderInPortal(pilot));
-  it("lends against its shares", () => deal.borrow(pilot));
+  it("lends again on the old chain", () => deal.borrow(pilot));
   it("pays its claim after a month", () => deal.claim(pilot));
   it("hands the roles over", () => deal.handOver(pilot));
 
