@@ -11,7 +11,7 @@ import { listVariants, watchReads, type Others, type Variant } from "./variants.
 // Runs a command with true inputs, and again with one field changed. This file has no test.
 
 const SEED = process.env["SUITE_SEED"] ?? "1";
-const SAMPLE_COUNT = 2;
+const SAMPLE_COUNT = 4;
 
 /** One use of a verb in a world that was prepared for it. */
 export interface Use extends Omit<Line, "line"> {

@@ -6,7 +6,7 @@ import { dirname, join } from "node:path";
 import timers from "node:timers/promises";
 
 import { expect } from "chai";
-import { id, toQuantity, parseEther, getBytes, type JsonRpcProvider, type Wallet } from "ethers";
+import { TypedDataEncoder, getBytes, id, parseEther, toQuantity, type JsonRpcProvider, type Wallet } from "ethers";
 
 import { GasSigner } from "../../../server/keys/gasSigner.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
@@ -134,8 +134,8 @@ async function addCommands(world: Place) {
         replaceMethod(GasSigner.prototype, "signTransaction", (real, { to, value, data }: Record<string, unknown>) =>
           note(real, { to, value, data }),
         ),
-        replaceMethod(GasSigner.prototype, "signTypedData", (real, ...typed: unknown[]) =>
-          note(real, [typed[0], typed[2]]),
+        replaceMethod(GasSigner.prototype, "signTypedData", (real, ...typed: Parameters<GasSigner["signTypedData"]>) =>
+          note(real, TypedDataEncoder.getPayload(...typed)),
         ),
         replaceMethod(GasSigner.prototype, "signMessage", (real, message: unknown) =>
           String(message).replace("http://", "").startsWith(signIn) ? real() : note(real, message),
@@ -156,8 +156,7 @@ async function addCommands(world: Place) {
       relay.load({
         ...tape,
         onRequest({ method, url, payload }) {
-          if (method !== "GET" && !/^\/v1\/session|\/auth\/token$/.test(url))
-            signed.push(`${method} ${url} ${payload}`);
+          if (method !== "GET" && !/^\/v1\/session|^\/auth\//.test(url)) signed.push(`${method} ${url} ${payload}`);
         },
       });
       try {

@@ -20,7 +20,11 @@ export const CREDENTIAL_CASES: readonly MarketCase[] = [
     prepare: () => ({ by: STRANGER }),
   },
   { verbs: ["credential list"], only: "reads", prepare: (s) => ({ by: s.cast.kycProvider }) },
-  { verbs: ["credential request"], prepare: () => ({ by: STRANGER, flags: REQUEST }) },
+  {
+    verbs: ["credential request"],
+    mayDecide: [[/gate\.providers\.0$/, "A request is not signed, and the portal could keep it from any provider."]],
+    prepare: () => ({ by: STRANGER, flags: REQUEST }),
+  },
   {
     verbs: ["credential sign"],
     always: /\.(country|category)$/,

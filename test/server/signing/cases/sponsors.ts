@@ -1,3 +1,4 @@
+import { expect } from "chai";
 import { id } from "ethers";
 
 import { send } from "../../../../server/protocol/contracts.ts";
@@ -81,6 +82,9 @@ export const SPONSOR_CASES: readonly MarketCase[] = [
   },
   {
     verbs: ["prospectus"],
+    mayDecide: [
+      [/\.versions(\.0)?$/, "The portal numbers the versions. The documents come from the sponsor's own copy."],
+    ],
     always: /\.documents\.0\.hash$/,
     async prepare(s) {
       const flags = `--facility ${s.facility} --file prospectus.json`;
@@ -93,7 +97,13 @@ export const SPONSOR_CASES: readonly MarketCase[] = [
       s.write("prospectus.json", { ...words, summary: "First.", documents: [{ title: "Deed", hash: id("deed") }] });
       await s.done(s.cast.sponsor, `prospectus ${flags}`);
       s.write("prospectus.json", { ...words, summary: "Second." });
-      return { by: s.cast.sponsor, flags };
+      return {
+        by: s.cast.sponsor,
+        flags,
+        checkBound(signed) {
+          for (const one of signed) expect(one).to.contain(id("deed"));
+        },
+      };
     },
   },
 ];

@@ -75,7 +75,7 @@ export const TRADING_CASES: readonly MarketCase[] = [
         async checkBound(signed) {
           expect(Number(await token.allowance(s.alice, s.deployment.addresses.exchange))).to.be.at.most(2000e6);
           // The order's expiry counts from the block of the approval.
-          const terms = signed.find((one) => one.startsWith("["))?.replace(/"expiresAt":"\d+"/, "");
+          const terms = signed.find((one) => one.includes("primaryType"))?.replace(/"expiresAt":"\d+"/, "");
           expect(terms).to.be.oneOf([undefined, (order ??= terms)]);
         },
       };
