@@ -19,7 +19,7 @@ import type { LeaseDraft } from "../../../server/protocol/leasing/drafts.ts";
 import type { Domain } from "../../../server/protocol/typed.ts";
 import { accepted } from "../../contracts/deal-file-world.ts";
 import { domainOf } from "../../contracts/leases-stage.ts";
-import { TEMPLATE, withWorld, type CommandWorld } from "./command-world.ts";
+import { TEMPLATE, withWorld, type CommandWorld } from "../facility/command-world.ts";
 
 // A signed draft waits for its opening as an order waits for its fill, so it needs its part of the allowance until then.
 

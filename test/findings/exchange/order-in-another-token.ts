@@ -4,7 +4,7 @@ import { MaxUint256, ZeroAddress, id } from "ethers";
 import { termsOf } from "../../../server/model/offers.ts";
 import { signOrder, type Order } from "../../../server/protocol/order.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
-import { TEMPLATE, withWorld, type CommandWorld } from "./command-world.ts";
+import { TEMPLATE, withWorld, type CommandWorld } from "../facility/command-world.ts";
 
 // An order's maker names both of its tokens, so `invest fill` stops at a price that it cannot compare with a value.
 // Alice holds tranche A, and Bob, who holds the equity, hands her the file.

@@ -6,18 +6,18 @@ import { buffer } from "node:stream/consumers";
 import { expect } from "chai";
 import { Wallet, id, parseEther, toQuantity } from "ethers";
 
-import { program } from "../../../../server/cli/program.ts";
-import { send } from "../../../../server/protocol/contracts.ts";
-import { hashTerms, lapseAtOf, openingData, signTerms, termsDigest } from "../../../../server/protocol/leaseTerms.ts";
-import type { LeaseDraft } from "../../../../server/protocol/leasing/drafts.ts";
-import { domainOf } from "../../../../server/protocol/typed.ts";
-import type { CredentialRequest } from "../../../../server/schemas/credentials.ts";
-import type { Application } from "../../../../server/schemas/applications.ts";
-import type { PublishedProspectus } from "../../../../server/schemas/prospectus.ts";
-import { runHere, runShell } from "../../../worlds/commands.ts";
-import { FREE, MODEL, USD, startMarket, type MarketStage } from "../../../worlds/market.ts";
-import { serve } from "../../agent/places.ts";
-import { serveChain, type Served } from "../../compute/served.ts";
+import { program } from "../../../server/cli/program.ts";
+import { send } from "../../../server/protocol/contracts.ts";
+import { hashTerms, lapseAtOf, openingData, signTerms, termsDigest } from "../../../server/protocol/leaseTerms.ts";
+import type { LeaseDraft } from "../../../server/protocol/leasing/drafts.ts";
+import { domainOf } from "../../../server/protocol/typed.ts";
+import type { CredentialRequest } from "../../../server/schemas/credentials.ts";
+import type { Application } from "../../../server/schemas/applications.ts";
+import type { PublishedProspectus } from "../../../server/schemas/prospectus.ts";
+import { runHere, runShell } from "../../worlds/commands.ts";
+import { FREE, MODEL, USD, startMarket, type MarketStage } from "../../worlds/market.ts";
+import { serve } from "../agent/places.ts";
+import { serveChain, type Served } from "../compute/served.ts";
 
 // A real API stands behind a server that changes single answers. The user has the true deployment file.
 

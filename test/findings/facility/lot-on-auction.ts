@@ -3,7 +3,7 @@ import { id } from "ethers";
 
 import { accepted } from "../../contracts/deal-file-world.ts";
 import { DAY } from "../../contracts/facility-world.ts";
-import { LOAN } from "../facility/two-deals-world.ts";
+import { LOAN } from "./two-deals-world.ts";
 import { withWorld, type CommandWorld } from "./command-world.ts";
 
 describe("A loan's lot on auction", function () {

@@ -1,12 +1,12 @@
 import { expect } from "chai";
 import { id } from "ethers";
 
-import { dealTemplate } from "../../../server/model/deal/template.ts";
-import { later } from "../../../server/model/dealTerms.ts";
-import { DAY } from "../../contracts/facility-world.ts";
-import { IN_YEN, TEMPLATE, lotOf, withWorld, type CommandWorld } from "./command-world.ts";
+import { dealTemplate } from "../../server/model/deal/template.ts";
+import { later } from "../../server/model/dealTerms.ts";
+import { DAY } from "../contracts/facility-world.ts";
+import { IN_YEN, TEMPLATE, lotOf, withWorld, type CommandWorld } from "../findings/facility/command-world.ts";
 
-// What held: the real commands on a loan with three lots and two senior tranches, in dollars and in yen. Each preview is
+// The real commands on a loan with three lots and two senior tranches, in dollars and in yen. Each preview is
 // compared with the balances afterwards. Commands of several transactions are also stopped after each, and run again.
 
 const poolOf = (perDollar: number, more: object, file = TEMPLATE) => ({

@@ -113,3 +113,22 @@ describe("The default draw of a purchase", function () {
     expect((await deal.cashOf(w.operator)) - hadOperator).to.be.closeTo(1_490_000_000, 1);
   });
 });
+
+describe("The default draw of a pool whose prices are not in proportion to its costs", function () {
+  this.timeout(900_000);
+  let w: CommandWorld;
+  withWorld((world) => Promise.resolve((w = world)));
+
+  it("pays 5,000,000 and 4,000,000, as the deal file says", async () => {
+    const registered = { ...TEMPLATE, lots: [1, 2].map((site) => ({ ...lotOf(128), name: `Site ${site}` })) };
+    const lots = [registered.lots[0]!, { ...registered.lots[1]!, cost: "4000000.00" }];
+    const classes = [{ ...TEMPLATE.classes[0]!, principal: "5500000" }];
+    const deal = await w.raise({ ...registered, lots, classes }, await w.addLots(registered, [w.stranger, w.bob]));
+    await deal.fund();
+    await deal.report();
+    let said = "";
+    for (const lotId of deal.lotIds) said += (await w.done(w.operator, `sponsor draw --lot ${lotId}`)).text;
+    const prices = await Promise.all(deal.lotIds.map(async (lot) => deal.whole(await deal.facility.drawnAssets(lot))));
+    expect({ prices, isWarned: said.includes("SELLS") }).to.deep.equal({ prices: [5e6, 4e6], isWarned: false });
+  });
+});

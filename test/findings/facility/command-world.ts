@@ -23,7 +23,7 @@ import { DAY } from "../../contracts/facility-world.ts";
 import { domainOf } from "../../contracts/leases-stage.ts";
 import { Pen, idle, later as anHourLater, oracleWallets } from "../../contracts/reports.ts";
 import { runHere } from "../../worlds/commands.ts";
-import { START, twoDealsWorld } from "../facility/two-deals-world.ts";
+import { START, twoDealsWorld } from "./two-deals-world.ts";
 
 // The guarded deployment of two-deals-world.ts with a yen, pools and Safes, served on loopback to the real commands.
 // This file has no test.
@@ -95,7 +95,6 @@ export async function commandWorld() {
     };
     const own = typeof by === "string" ? ["--as", by] : [];
     const { code, out, said } = await runHere(folder, variables, [...line.split(" "), ...more, ...own]);
-    if (process.env["SHOW"] !== undefined) process.stdout.write(`\n$ rackbond ${line}\n${said}${out}[${code}]\n`);
     return { code, out, text: said + out };
   };
 

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 
 import { shipped } from "../../contracts/deal-file-world.ts";
-import { IN_YEN, TEMPLATE, lotOf, withWorld, type CommandWorld } from "./command-world.ts";
+import { IN_YEN, TEMPLATE, lotOf, withWorld, type CommandWorld } from "../facility/command-world.ts";
 
 /** The admin gets this fee. As the sponsor, it therefore withdraws to itself, and pays the operator by a transfer. */
 const WITH_FEE = { ...TEMPLATE, fees: [{ name: "servicer", fixed: "2500" }] };
