@@ -1,5 +1,6 @@
 import { rejects } from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
+import fs, { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { mock } from "node:test";
@@ -31,6 +32,7 @@ describe("a name that is bound to its content", () => {
   });
   afterEach(() => {
     mock.restoreAll();
+    syncBuiltinESMExports();
     if (ownHome === undefined) delete process.env["HOME"];
     else process.env["HOME"] = ownHome;
     rmSync(home, { recursive: true });
@@ -82,6 +84,17 @@ describe("a name that is bound to its content", () => {
       remember(command(), NAME, JAPAN);
       expect(await check(JAPAN)).to.equal(true);
     });
+
+  it("stands for nothing in a folder that has become read-only, because that may lack a newer content", async () => {
+    remember(command(), NAME, JAPAN);
+    // File modes do not bind root.
+    mock.method(fs, "accessSync", () => {
+      throw new Error("EROFS: read-only file system");
+    });
+    syncBuiltinESMExports();
+    expect(await check({ ...JAPAN, country: "SG" })).to.equal(false);
+    expect(said).to.contain("cannot be written (EROFS");
+  });
 
   it("says once that it cannot write", () => {
     writeFileSync(join(home, ".rackbond"), "");
