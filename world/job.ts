@@ -6,7 +6,6 @@ import { openClosing } from "../server/base/closing.ts";
 import { loadConfig } from "../server/base/config.ts";
 import { replaceFileSync } from "../server/base/disk.ts";
 import { messageOf } from "../server/base/failure.ts";
-import { watchDeployment } from "../server/chain/deploymentWatch.ts";
 import {
   connectChain,
   createStore,
@@ -162,13 +161,13 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
     await stored;
     const program: Program = await startProgram({
       ...programOptions(world, fleet, chain.url, options, secrets),
+      deploymentFile,
       directUrl: chain.directUrl,
       store: { dataDir: folder.path, log: say },
       demo: opened,
       onKeeperFailure: onRefusal,
     });
     closing.add(() => program.stop());
-    closing.add(watchDeployment({ file: deploymentFile, deployment: world.deployment, provider, log: say }).start());
     chain.failed.catch(() => program.provider.destroy());
     closing.add(() => opened?.stop());
     closing.add(() => turns.ended());
