@@ -18,7 +18,7 @@ import type { Unit } from "../wording/refusals/telling.ts";
 import type { ActionContext, Effect, LateStep, Plan } from "./action.ts";
 import { sentence, time, type Figure, type Text } from "./figures.ts";
 import { bothLanguages, formatterOf, inCents } from "./operator/amounts.ts";
-import { forget, remember, seenUnder, unseen } from "./seen.ts";
+import { seenUnder, unseen } from "./seen.ts";
 import { documentEffects } from "./sponsor/documents.ts";
 import { unitOf } from "./stablecoin/wallet.ts";
 
@@ -72,8 +72,8 @@ export function planVersion(
     async run(signer) {
       const signed = await signProspectus(signer, { chainId: context.deployment.chainId, facility }, prospectus);
       await context.api!.request("POST", pathOf(facility), signed);
-      forget(context, nameOf(facility));
-      remember(context, nameOf(facility), { text: JSON.stringify(prospectus) });
+      // The text is kept whole, because the next version takes its lists from it.
+      context.memory?.set(nameOf(facility), [{ facts: { text: JSON.stringify(prospectus) } }]);
       return undefined;
     },
   };

@@ -3,7 +3,7 @@ import { demand } from "../../protocol/refusal.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 import { chainTimeAt, type ActionContext, type Effect } from "../action.ts";
 import type { Text } from "../figures.ts";
-import { remember, seenUnder } from "../seen.ts";
+import { rememberOnly, seenUnder } from "../seen.ts";
 import { inCents } from "./amounts.ts";
 
 // What a lot's buyer is shown of its evidence, and what a standing bid is bound to.
@@ -18,26 +18,30 @@ const WORDS = {
   unknown: { en: "unknown", ja: "不明" },
   frozen: {
     en: "The lot is frozen, because one of its devices was shown to be in another lot too. Inspect the hardware before you buy.",
-    ja: "デバイスが他のロットにも登録されていることが示されたため、このロットは凍結されています。購入前にハードウェアを確認してください。",
+    ja: "GPUが他のロットにも登録されていることが示されたため、このロットは凍結されています。購入前にハードウェアを確認してください。",
   },
   void: {
     en: "The lot has no attestation: it was revoked, as after a fire, or the devices were swapped or never attested. The book value does not reflect that. Inspect the hardware before you buy.",
-    ja: "このロットには監査人の証明がありません。火災などで取り消されたか、デバイスが交換されたか、未検証です。簿価にはこれが反映されていません。購入前にハードウェアを確認してください。",
+    ja: "このロットには監査人の証明がありません。火災などで取り消されたか、GPUが交換されたか、未検証です。簿価にはこれが反映されていません。購入前にハードウェアを確認してください。",
   },
   expired: {
     en: "The lot's attestation has expired. Inspect the hardware before you buy.",
     ja: "このロットの証明は期限切れです。購入前にハードウェアを確認してください。",
   },
+  changed: {
+    en: "The operator has swapped or moved the lot's devices since your first run with this limit, which has voided evidence.",
+    ja: "この上限で最初に実行した後に、GPU事業者がロットのGPUを交換または移設したため、証明が無効になっています。",
+  },
   firstRun: {
-    en: "This machine knows no earlier run with this limit, so it has not checked whether the lot's evidence became void since you chose it.",
-    ja: "このマシンにはこの上限での実行記録がないため、上限を決めた後にロットの証明が無効になったかどうかは確認していません。",
+    en: "This machine knows no earlier run with this limit, so it has not checked whether the lot's evidence was revoked since you chose it.",
+    ja: "このマシンにはこの上限での実行記録がないため、上限を決めた後にロットの証明が取り消されたかどうかは確認していません。",
   },
 };
 
 export interface LotEvidence {
   readonly lotId: bigint;
   readonly evidenceClass: number;
-  /** The class if no attestation had expired. A revocation, a swap, a move and a freeze lower it. */
+  /** The class if no attestation had expired. A revocation, a swap and a move lower it. */
   readonly attestedClass: number;
   readonly isFrozen: boolean;
   /** In dollars; null if the chain cannot value the lot. */
@@ -56,7 +60,7 @@ export async function readEvidence({ contracts }: ActionContext, lotId: bigint):
   return {
     lotId,
     evidenceClass: Number(evidenceClass),
-    attestedClass: isFrozen ? 0 : voidIndex < 0 ? LEVELS.length : voidIndex,
+    attestedClass: voidIndex < 0 ? LEVELS.length : voidIndex,
     isFrozen,
     bookAssets: typeof book === "bigint" && book > 0n ? book : null,
   };
@@ -76,23 +80,30 @@ export function evidenceWarnings({ evidenceClass, attestedClass, isFrozen }: Lot
 }
 
 /**
- * A limit is chosen for the lot as the first run with it found it, so this refuses evidence that has become void since.
- * An expired attestation still counts, or the operator could shut bids out by letting it lapse. Returns a warning if
- * this is the first run.
+ * A limit is chosen for the lot as the first run with it found it, so this refuses evidence that an auditor has revoked
+ * since. What the operator can bring about gets only a warning, or it could shut bids out: an expiry, a swap, a move or a
+ * freeze. `facility` holds the lien.
  */
-export async function bindStandingBid(context: ActionContext, evidence: LotEvidence, limit: string): Promise<Text[]> {
+export async function bindStandingBid(
+  context: ActionContext,
+  evidence: LotEvidence,
+  facility: string,
+  limit: string,
+): Promise<Text[]> {
   if (context.memory === undefined) return [];
   const { lotId, attestedClass, isFrozen } = evidence;
   const name = `evidence of lot ${lotId} for a bid of ${limit}`;
   const [first] = await seenUnder(context, name);
   const firstClass = Number(first?.["class"] ?? attestedClass);
+  // The registry counts freezes and revocations together, also that of a level which a swap has voided already.
+  const setbackCount = await answerOr(context.contracts.registry.setbackCount(facility), undefined);
+  const revocations = setbackCount === undefined ? "" : String(setbackCount - BigInt(isFrozen));
+  const hasFallen = attestedClass < firstClass;
+  const facts = hasFallen ? first! : { class: String(firstClass), revocations };
   // A refused run prolongs the bid too. Otherwise a timer would buy the lot once its first run is forgotten.
-  remember(context, name, { class: String(firstClass) }, Number((await chainTimeAt(context)) + BID_IDLE_SEC));
-  const cause = isFrozen
-    ? "the lot is frozen now, because one of its devices is in another lot too"
-    : `it is attested to class ${attestedClass} now, because an auditor has revoked a level, or the operator has swapped or moved the devices`;
-  demand(attestedClass >= firstClass, "Seen_Changed", {
-    en: `Lot ${lotId} was attested to evidence class ${firstClass} when you first bid ${limit} for it, but ${cause}. Nothing was signed. Ask what has happened to the hardware. If you still want it, choose a limit that you have not used; a cent less is enough.`,
+  rememberOnly(context, name, facts, Number((await chainTimeAt(context)) + BID_IDLE_SEC));
+  demand(!hasFallen || (revocations !== "" && revocations === facts["revocations"]), "Seen_Changed", {
+    en: `Lot ${lotId} was attested to evidence class ${firstClass} when you first bid ${limit} for it, but an auditor has revoked evidence since, and it is attested to class ${attestedClass} now. Nothing was signed. Ask what has happened to the hardware. If you still want it, choose a limit that you have not used; a cent less is enough.`,
   });
-  return first === undefined ? [WORDS.firstRun] : [];
+  return first === undefined ? [WORDS.firstRun] : hasFallen ? [WORDS.changed] : [];
 }

@@ -1,13 +1,16 @@
+import { isHexString } from "ethers";
+
 import type { LeaseDraft } from "../../protocol/leasing/drafts.ts";
 import { hashTerms, lapseAtOf, openingAssets } from "../../protocol/leaseTerms.ts";
+import type { Unit } from "../../wording/refusals/telling.ts";
 import type { ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
 import { isSeen, remember, seenUnder, unseen, type Facts, type Seen } from "../seen.ts";
 import { exact, formatterOf, namedUnitOf } from "./amounts.ts";
 
-// A lot stands for the drafts that the account has made or signed on this machine. One stops counting when it is
-// withdrawn here, or when the chain can no longer open it. Nothing that a portal says adds or removes one. A list of
-// drafts binds nothing either, because a false portal could then make its own terms look checked.
+// A lot stands for the drafts that the account has made or signed on this machine. A draft that it has made stops counting
+// only by its own act: when it is withdrawn here, or opened. One that has lapsed or is void still counts, because a portal
+// or a lessee can bring that about. A list of drafts binds nothing, or a portal could make its own terms look checked.
 
 type Draft = Pick<LeaseDraft, "draftId" | "terms">;
 
@@ -18,33 +21,42 @@ export interface SignedTerms {
   readonly assets: bigint;
 }
 
+/** What `leaseByTerms` gives for terms that their lessee has voided. */
+const VOIDED_ID = 2n ** 64n - 1n;
 const REMEDY = "Name the draft that you mean with --draft, by the id that was shown when it was drafted.";
 
 const nameOf = ({ terms }: Draft) => `draft of lot ${BigInt(terms.lotId)}`;
 const signaturesNameOf = (token: string) => `list of signed drafts in ${token}`;
 
-async function describeDraft(context: ActionContext, { draftId, terms }: Draft): Promise<Facts> {
-  const { amount } = formatterOf(await namedUnitOf(context, terms.asset), "en", exact);
+export function describeRent(terms: Draft["terms"], unit: Unit): Text {
+  const { amount } = formatterOf(unit, "en", exact);
+  const [monthly, hourly] = [amount(BigInt(terms.baseRentAssets)), amount(BigInt(terms.gpuHourRateAssets))];
   const rents = {
-    TakeOrPay: `${amount(BigInt(terms.baseRentAssets))} a month`,
-    Metered: `${amount(BigInt(terms.gpuHourRateAssets))} a GPU-hour`,
-    IndexLinked: "a share of the index",
+    TakeOrPay: { en: `${monthly} a month`, ja: `月額${monthly}` },
+    Metered: { en: `${hourly} a GPU-hour`, ja: `1GPU時間あたり${hourly}` },
+    IndexLinked: { en: "a share of the index", ja: "指数に連動" },
   };
-  return { lessee: terms.lessee, rent: rents[terms.pricing], months: String(terms.periodCount), id: draftId };
+  return rents[terms.pricing];
+}
+
+async function describeDraft(context: ActionContext, { draftId, terms }: Draft): Promise<Facts> {
+  const rent = describeRent(terms, await namedUnitOf(context, terms.asset)).en;
+  return { lessee: terms.lessee, rent, months: String(terms.periodCount), id: draftId };
 }
 
 /** `draftId` must be the hash of the terms. */
-export async function rememberDraft(context: ActionContext, draft: Draft): Promise<void> {
+export async function rememberDraft(context: ActionContext, draft: Draft, untilAt?: number): Promise<void> {
   if (context.memory === undefined) return;
   const facts = { ...(await describeDraft(context, draft)), termsHash: hashTerms(draft.terms) };
-  remember(context, nameOf(draft), facts, Number(lapseAtOf(draft.terms)));
+  remember(context, nameOf(draft), facts, untilAt);
 }
 
 export async function rememberSignature(context: ActionContext, draft: Draft): Promise<void> {
   const { draftId, terms } = draft;
   const facts = { draftId, termsHash: hashTerms(terms), assets: String(openingAssets(terms)) };
-  remember(context, signaturesNameOf(terms.asset), facts, Number(lapseAtOf(terms)));
-  await rememberDraft(context, draft);
+  const untilAt = Number(lapseAtOf(terms));
+  remember(context, signaturesNameOf(terms.asset), facts, untilAt);
+  await rememberDraft(context, draft, untilAt);
 }
 
 /** The terms in a token that were signed on this machine, and whose first day has not ended. */
@@ -65,8 +77,10 @@ export async function checkDraftOfLot(context: ActionContext, draft: Draft): Pro
   const { memory, provider, contracts } = context;
   const name = nameOf(draft);
   const live: Seen[] = [];
-  for (const { termsHash, ...facts } of await seenUnder(context, name))
-    if (termsHash !== undefined && (await contracts.leases.leaseByTerms(termsHash)) === 0n) live.push({ facts });
+  for (const { termsHash, ...facts } of await seenUnder(context, name)) {
+    const leaseId = isHexString(termsHash, 32) ? await contracts.leases.leaseByTerms(termsHash) : 0n;
+    if (leaseId === 0n || leaseId === VOIDED_ID) live.push({ facts });
+  }
   // The id decides. The other facts only tell the person what has changed.
   if (live.some(({ facts }) => facts["id"] === draft.draftId)) return [];
   const seer = { provider, memory: memory && { ...memory, get: () => live } };

@@ -15,6 +15,7 @@ import { PUBLISH } from "../prospectuses.ts";
 import { formatterOf } from "../operator/amounts.ts";
 import { drawOnLot, pledgeLot, START_ACTIONS } from "../operator/financing.ts";
 import { lienOf } from "../operator/lenders.ts";
+import { describeRent } from "../operator/seenDrafts.ts";
 import { subscribe } from "../shares/shares.ts";
 import { APPLYING } from "./applying.ts";
 import { planApproval, proposalTexts, requestClauses, requestOf, type Request } from "./approval.ts";
@@ -161,10 +162,14 @@ async function approvalStages(context: ActionContext, dossier: Dossier): Promise
     {
       name: "leases",
       state: lotIds.length === 0 ? "waiting" : unlet.length > 0 ? "open" : "done",
-      lines: unlet.map(({ terms: { lotId, lessee } }) => ({
-        en: `Lot ${lotId}: ${lessee} signs the draft, then the operator opens it.`,
-        ja: `ロット${lotId}：${lessee}が契約案に署名し、GPU事業者が開始します。`,
-      })),
+      lines: unlet.map(({ terms }) => {
+        const { lotId, lessee, periodCount } = terms;
+        const rent = describeRent(terms, dossier.unit);
+        return {
+          en: `Lot ${lotId}, for ${periodCount} months at ${rent.en}: ${lessee} signs the draft, then the operator opens it.`,
+          ja: `ロット${lotId}（${periodCount}か月、賃料は${rent.ja}）：${lessee}が契約案に署名し、GPU事業者が開始します。`,
+        };
+      }),
       moves: unlet.map(({ terms }) => ({
         by: "operator",
         title: { en: `Open the lease of lot ${terms.lotId}`, ja: `ロット${terms.lotId}のリースを開始` },

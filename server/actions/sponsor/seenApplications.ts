@@ -3,13 +3,15 @@ import { id } from "ethers";
 import type { Application } from "../../schemas/applications.ts";
 import type { ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
-import { forget, isSeen, remember, seenUnder, unseen, type Facts } from "../seen.ts";
+import { forget, isSeen, remember, rememberOnly, seenUnder, unseen, type Facts } from "../seen.ts";
 
 // An application's id stands for the deal and the parties that the account submitted or first read. Its operator may
-// name other lots, so a change of those gets only a warning.
+// name other lots, so those are the ones that the account has named or was last shown.
+
+type Listing = Pick<Application, "applicationId" | "lotIds">;
 
 const nameOf = (applicationId: string) => `application ${BigInt(applicationId)}`;
-const lotsNameOf = (applicationId: string) => `lots of ${nameOf(applicationId)}`;
+const lotsNameOf = (applicationId: string) => `choice of lots of ${nameOf(applicationId)}`;
 
 function describeApplication(application: Application): Facts {
   const { title, deal, dealRules, asset, sponsor, operator, lessees, payees, submittedAt } = application;
@@ -30,8 +32,8 @@ function describeApplication(application: Application): Facts {
 /** A portal whose database was restored can give an id again, so a submission replaces what the id stood for. */
 export function rememberSubmission(context: ActionContext, application: Application): void {
   const { applicationId } = application;
-  for (const name of [nameOf(applicationId), lotsNameOf(applicationId)]) forget(context, name);
-  remember(context, nameOf(applicationId), describeApplication(application));
+  forget(context, lotsNameOf(applicationId));
+  rememberOnly(context, nameOf(applicationId), describeApplication(application));
 }
 
 /** Refuses another application than its id stands for. */
@@ -51,15 +53,17 @@ export async function warnIfUnread(context: ActionContext, applicationId: string
 }
 
 export function rememberLots(context: ActionContext, applicationId: string, lotIds: readonly string[]): void {
-  forget(context, lotsNameOf(applicationId));
-  remember(context, lotsNameOf(applicationId), { lots: lotIds.join() });
+  rememberOnly(context, lotsNameOf(applicationId), { lots: lotIds.join() });
 }
 
-/** The warning for other lots than the account named or first read. */
-export async function compareLots(
-  context: ActionContext,
-  { applicationId, lotIds }: Pick<Application, "applicationId" | "lotIds">,
-): Promise<Text[]> {
+/** Refuses to approve other lots than the account named or was last shown. */
+export async function demandShownLots(context: ActionContext, { applicationId, lotIds }: Listing): Promise<void> {
+  const remedy = `Read the application again with: rackbond sponsor show --application ${applicationId}`;
+  await isSeen(context, lotsNameOf(applicationId), { lots: lotIds.join() }, remedy);
+}
+
+/** The warning for other lots than the account named or was last shown. */
+export async function compareLots(context: ActionContext, { applicationId, lotIds }: Listing): Promise<Text[]> {
   const seen = (await seenUnder(context, lotsNameOf(applicationId))).at(-1)?.["lots"];
   if (seen === undefined && lotIds.length > 0) rememberLots(context, applicationId, lotIds);
   if (seen === undefined || seen === lotIds.join()) return [];

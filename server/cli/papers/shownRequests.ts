@@ -1,6 +1,6 @@
 import { chainTimeAt, type ActionContext } from "../../actions/action.ts";
 import type { Text } from "../../actions/figures.ts";
-import { forget, isSeen, remember, seenUnder, unseen, type Facts } from "../../actions/seen.ts";
+import { forget, isSeen, rememberOnly, seenUnder, unseen, type Facts } from "../../actions/seen.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
 import type { CredentialRequest } from "../../schemas/credentials.ts";
 import { countryName } from "../../wording/countries.ts";
@@ -16,17 +16,17 @@ type Stated = Partial<Pick<CredentialRequest, "country" | "category">>;
 
 const nameOf = (holder: string) => `request of ${holder}`;
 
-/** The portal's values can have any type, and a memory takes only texts. */
-function factsOf({ country, category }: Record<keyof Stated, unknown>) {
-  return { country: countryName(String(country), "en"), category: String(category) };
-}
+const factsOf = ({ country, category }: Required<Stated>) => ({ country: countryName(country, "en"), category });
 
 export async function rememberRequests(context: ActionContext, requests: readonly CredentialRequest[]): Promise<void> {
   const shownAt = Number(await chainTimeAt(context));
-  for (const request of requests) {
-    forgetRequest(context, request.holder);
-    remember(context, nameOf(request.holder), { ...factsOf(request), shownAt: String(shownAt) }, shownAt + BOUND_SEC);
-  }
+  for (const request of requests)
+    rememberOnly(
+      context,
+      nameOf(request.holder),
+      { ...factsOf(request), shownAt: String(shownAt) },
+      shownAt + BOUND_SEC,
+    );
 }
 
 export function forgetRequest(context: ActionContext, holder: string): void {

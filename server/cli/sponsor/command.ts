@@ -9,7 +9,7 @@ import { planApproval } from "../../actions/sponsor/approval.ts";
 import { dossierOf, type Dossier } from "../../actions/sponsor/dossier.ts";
 import { progressOf, STAGE_TITLES, type Stage } from "../../actions/sponsor/progress.ts";
 import { planProspectus } from "../../actions/sponsor/prospectus.ts";
-import { compareLots, warnIfUnread } from "../../actions/sponsor/seenApplications.ts";
+import { compareLots, demandShownLots, rememberLots, warnIfUnread } from "../../actions/sponsor/seenApplications.ts";
 import { Failure, messageOf } from "../../base/failure.ts";
 import { readJsonFile } from "../../base/jsonFile.ts";
 import { defaultPayeesOf, payeesOf } from "../../model/deal/budget.ts";
@@ -22,7 +22,7 @@ import { readDealWithNotes } from "../deploy/facilityDeal.ts";
 import { accountIn, accountsIn, lotsIn } from "../deploy/flags.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { DOCUMENTS_OPTION, readDocument, readDocuments } from "../papers/documentFile.ts";
-import { indented, tableLines } from "../printer.ts";
+import { indented, plainLines, tableLines } from "../printer.ts";
 import {
   addAction,
   flatJson,
@@ -87,7 +87,10 @@ export function sponsorCommand(): Command {
     .requiredOption("--lots <ids>", "one id for each lot of the deal, comma-separated", lotsIn)
     .action(sendingFor((context, dossier, { lots }) => planDrafting(context, dossier, lots.map(String))));
   verbOfOne("approve", "propose what an application asks of this key's role, or make the call after the delay").action(
-    sendingFor(planApproval),
+    sendingFor(async (context, dossier) => {
+      await demandShownLots(context, dossier);
+      return await planApproval(context, dossier);
+    }),
   );
   verbOfOne("close", "withdraw or decline an application")
     .requiredOption("--reason <text>", "one line for the other parties")
@@ -167,10 +170,13 @@ async function list({ api }: KeyContext): Promise<VerbResult> {
 }
 
 async function show(context: KeyContext, { application, api, save }: Flags): Promise<VerbResult> {
+  const unread = await warnIfUnread(context, String(application));
   const dossier = await dossierOf(context, String(application));
+  process.stderr.write(plainLines(unread.map(({ en }) => `Note: ${en}`)));
   const { deal: _deal, unit: _unit, file, ...facts } = dossier;
   const { stages, warnings: differences } = await progressOf(context, dossier);
   const warnings = [...differences, ...(await compareLots(context, dossier))];
+  if (dossier.lotIds.length > 0) rememberLots(context, dossier.applicationId, dossier.lotIds);
   try {
     if (save !== undefined && !context.isDryRun) writeFileSync(save, `${file.trimEnd()}\n`, { flag: "wx" });
   } catch (error) {

@@ -39,21 +39,34 @@ describe("A loan's lot on auction", function () {
     expect(text).to.contain("The lot has no attestation").and.contain("knows no earlier run");
   });
 
-  it("is not bought with a lower attestation or with swapped devices, but once it is attested as before", async () => {
+  it("is not bought with a lower attestation, but once it is attested as before", async () => {
     await attest(3);
     await begin();
     for (const level of [1, 2, 3]) await w.registry.revokeAttestation(1, level);
     await attest(1);
     expect((await w.run(w.alice, BID)).text).to.match(/class 3 when you first bid.*class 1 now/);
     await attest(3);
-    await w.registry.connect(w.operator).swapDevices(1, id("other devices"));
-    expect((await w.run(w.alice, BID)).text).to.contain("Seen_Changed");
-    const { identityRoot, siteId } = await w.registry.lot(1);
-    const seen = { identityRoot, siteId, changeCount: await w.registry.changeCount(1) };
-    await w.registry.attestSeen(1, 3, 2 ** 40, id("new"), seen);
     await fall();
     expect((await w.done(w.alice, BID)).text).not.to.contain("knows no earlier run");
   });
+
+  const swap = () => w.registry.connect(w.operator).swapDevices(1, id("other devices"));
+
+  it("is bought although its operator has swapped a device to stop the bid", async () => {
+    await begin();
+    await swap();
+    await fall();
+    expect((await w.done(w.alice, BID)).text).to.contain("has swapped or moved");
+  });
+
+  for (const isSwapFirst of [true, false])
+    it(`is not bought if a swap comes ${isSwapFirst ? "before" : "after"} the revocation`, async () => {
+      await begin();
+      const steps = [swap, () => w.registry.revokeAttestation(1, 1)];
+      for (const step of isSwapFirst ? steps : steps.toReversed()) await step();
+      await fall();
+      expect((await w.run(w.alice, BID)).text).to.contain("Seen_Changed");
+    });
 
   it("is bought although its attestation has lapsed", async () => {
     await attest(1, (await w.time.latest()) + 3600);

@@ -248,7 +248,6 @@ describe("the lines of 0.8.0's guides, unchanged", () => {
     });
 
     const ENDS: Record<string, (own: LeaseDraft) => Promise<unknown>> = {
-      "withdrawn here": () => done(s.cast.operator, `rackbond operator lease withdraw --lot ${FREE}`),
       "voided by its lessee": ({ draftId }) => done(s.bob, `rackbond lessee withdraw --draft ${draftId}`),
       async "not opened on its first day"({ draftId, terms }) {
         await done(s.cast.operator, `rackbond operator lease withdraw --draft ${draftId}`, elsewhere());
@@ -256,11 +255,29 @@ describe("the lines of 0.8.0's guides, unchanged", () => {
       },
     };
     for (const [how, end] of Object.entries(ENDS))
-      it(`give way to one from elsewhere, with a note, after one was ${how}`, async () => {
+      it(`stay bound after one was ${how}, which is not the operator's act`, async () => {
         await end(await drafted());
-        await draftingElsewhere("--rent 900");
-        expect(await done(s.cast.operator, OPEN)).to.include(UNCHECKED);
+        const { draftId } = await draftingElsewhere("--rent 900");
+        expect((await run(s.cast.operator, OPEN)).said).to.include("Seen_Changed");
+        await done(s.cast.operator, `rackbond operator lease open --draft ${draftId}`);
       });
+
+    it("give way to one from elsewhere, with a note, after one was withdrawn here", async () => {
+      await drafted();
+      await done(s.cast.operator, `rackbond operator lease withdraw --lot ${FREE}`);
+      await draftingElsewhere("--rent 900");
+      expect(await done(s.cast.operator, OPEN)).to.include(UNCHECKED);
+    });
+
+    it("give way to a later lease after one was opened", async () => {
+      const own = await drafted();
+      await done(s.cast.operator, `rackbond operator lease open --draft ${own.draftId}`, elsewhere());
+      const terms = { ...own.terms, salt: id("later") };
+      const draftId = termsDigest(domainOf(await s.contracts.leases.eip712Domain()), terms);
+      listing({ ...(await stored(own)), terms, draftId, state: "Drafted" });
+      const line = `rackbond operator lease withdraw --lot ${FREE} --dry-run`;
+      expect(await done(s.cast.operator, line)).to.include(UNCHECKED);
+    });
 
     it("are voided on a fresh machine by the lessee's word, and a note says so", async () => {
       const own = await drafted();
@@ -334,6 +351,26 @@ describe("the lines of 0.8.0's guides, unchanged", () => {
       expect((await show(applicationId)).code).to.equal(1);
     });
 
+    for (const title of [1, { long: "x".repeat(10_000) }])
+      it(`stays bound after the portal has given a title of the type ${typeof title}`, async () => {
+        const applicationId = await submitted("titled");
+        rmSync(join(s.folder, ".rackbond", "seen"), { recursive: true });
+        changing(applicationId, { title: title as never });
+        expect((await show(applicationId)).said).to.include("nothing to compare");
+        changing(applicationId, { title: title as never, sponsor: STRANGER.address });
+        expect((await show(applicationId)).said).to.match(/: sponsor was \w+ and is now \w+\. Nothing was signed/);
+      });
+
+    it("is not approved with other lots than were last shown", async () => {
+      const applicationId = await submitted("moved");
+      await drafting(applicationId);
+      changing(applicationId, { lotIds: ["1"] });
+      const approve = () => run(s.cast.operator, `rackbond sponsor approve --application ${applicationId}`);
+      expect((await approve()).said).to.include(`lots was ${FREE} and is now 1`);
+      await show(applicationId);
+      expect((await approve()).said).not.to.include("Seen_Changed");
+    });
+
     it("has no facility that the chain does not confirm", async () => {
       const applicationId = await submitted("without-facility");
       for (const facility of [s.facility, STRANGER.address]) {
@@ -349,6 +386,7 @@ describe("the lines of 0.8.0's guides, unchanged", () => {
       changing(applicationId, { operator: s.cast.operator.address.toLowerCase() });
       expect((await show(applicationId)).out)
         .to.include(`operator lease open --draft ${draftId}`)
+        .and.include("for 24 months at 12,000.00")
         .and.not.include("is operated by");
       changing(applicationId, { lotIds: ["1"] });
       expect((await show(applicationId)).out).to.include(`were ${FREE} on this machine, and are now 1`);

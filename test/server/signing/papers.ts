@@ -94,6 +94,17 @@ describe("papers that are signed beside a false portal", () => {
       await expectRefused(s.cast.kycProvider, SIGN, {}, "category was Professional and is now Institutional");
     });
 
+    it("is not listed under another spelling of its holder, or twice", async () => {
+      const twice = { [LIST]: ({ items }: Page<CredentialRequest>) => ({ items: [...items, ...items], next: null }) };
+      for (const changes of [listing(({ holder }) => ({ holder: `${holder} ` })), twice])
+        await expectRefused(
+          s.cast.kycProvider,
+          "credential list",
+          changes,
+          "a holder twice, or one that is no address",
+        );
+    });
+
     it("is listed with the facts that would be signed", async () => {
       const credential = { country: "SG", category: "Retail", expiresAt: "1" };
       expect((await list(listing(() => ({ credential })))).out).to.contain("Japan, Professional");

@@ -53,6 +53,13 @@ describe("a name that is bound to its content", () => {
     await rejects(check({ payee: ALICE, title: "deal" }), /Seen_Changed/);
   });
 
+  it("keeps a value of any type or length as a short text", async () => {
+    const facts = { title: 1 as never, about: "x".repeat(1_000_000), payee: undefined as never };
+    remember(command(), NAME, facts);
+    expect([await check(facts), statSync(command().memory.fileOf(NAME)).size < 1000]).to.deep.equal([true, true]);
+    await rejects(check({ ...facts, about: `${facts.about}y` }), /about was a long text/);
+  });
+
   it("stands for each content until its time, and for none once it is forgotten", async () => {
     remember(command(), NAME, { id: "first" }, 2000);
     remember(command(), NAME, { id: "second" });
