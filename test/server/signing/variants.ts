@@ -46,7 +46,7 @@ function* varyValue(
   for (const [key, inner] of Object.entries(value).slice(0, isList ? ITEM_COUNT : undefined))
     for (const [changed, other, whole] of varyValue(inner, `${field}.${key}`, more)) {
       const copy = Object.assign(isList ? [...(value as unknown[])] : { ...value }, { [key]: whole });
-      yield [changed, other, isList && whole === undefined ? (copy as unknown[]).toSpliced(Number(key), 1) : copy];
+      yield [changed, other, isList && whole === undefined ? (value as unknown[]).toSpliced(Number(key), 1) : copy];
     }
 }
 
