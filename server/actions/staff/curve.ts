@@ -5,13 +5,13 @@ import { demand } from "../../protocol/refusal.ts";
 import { BPS } from "../../protocol/units.ts";
 import { badValue } from "../../wording/typed.ts";
 import { bpsIn } from "../../wording/typedRate.ts";
-import { chainTimeAt, defineAction, stepOf, type ActionContext, type Field } from "../action.ts";
+import { defineAction, stepOf, type ActionContext, type Field } from "../action.ts";
 import { optional, switchField } from "../fields.ts";
 import { referenceDayIn } from "../marketData/status.ts";
 import { modelNames } from "../operator/events.ts";
 import { INPUT_WORDS, scaledByIndex } from "./inputs.ts";
 import { planInput } from "./proposals.ts";
-import { validityField } from "./validity.ts";
+import { dateInput, validityField } from "./validity.ts";
 
 const TITLE = { en: "Set a value curve", ja: "価値曲線を設定" };
 const MAX_POINT_COUNT = 32;
@@ -89,7 +89,8 @@ export const setCurve = defineAction({
   },
   async plan(context, { model, values, days: validSec, ignoreIndex }) {
     const { contracts } = context;
-    const [modelId, nowAt] = [id(model), await chainTimeAt(context)];
+    const modelId = id(model);
+    const nowAt = await dateInput(context, (await contracts.valuation.curve(modelId)).asOfAt);
     const follows = ignoreIndex !== true && (await referenceDayOf(contracts, model, Number(nowAt))) > 0;
     // With the newest day as its reference, a curve starts at exactly its own points.
     const newestAt = follows ? (await contracts.computeIndex.newest(modelId)).dayAt : 0n;

@@ -1,11 +1,11 @@
 import { demand } from "../../protocol/refusal.ts";
 import { GRADE_MEANINGS, GRADES, gradeText } from "../../wording/ratingScale.ts";
-import { chainTimeAt, defineAction, stepOf } from "../action.ts";
+import { defineAction, stepOf } from "../action.ts";
 import { addressField, choiceField, optional } from "../fields.ts";
 import { bothLanguages } from "../operator/amounts.ts";
 import { INPUT_WORDS } from "./inputs.ts";
 import { planInput } from "./proposals.ts";
-import { validityField } from "./validity.ts";
+import { dateInput, validityField } from "./validity.ts";
 
 const TITLE = { en: "Rate a lessee", ja: "リース先を格付け" };
 
@@ -36,7 +36,7 @@ export const rateLessee = defineAction({
       ja: `${lessee}には更新や撤回の対象となる格付けがありません。格付けを選んでください。`,
     });
     const rating = {
-      asOfAt: await chainTimeAt(context),
+      asOfAt: await dateInput(context, old.asOfAt),
       maxAgeSec: grade === "withdrawn" ? 0n : validSec,
       lesseeBucket: isGraded ? GRADES.findIndex((one) => one === grade) : old.lesseeBucket,
     };

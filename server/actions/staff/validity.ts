@@ -1,7 +1,8 @@
+import { max } from "../../protocol/bigints.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 import { badValue } from "../../wording/typed.ts";
 import { typedCount } from "../../wording/typedAmount.ts";
-import type { Field } from "../action.ts";
+import { chainTimeAt, type ActionContext, type Field } from "../action.ts";
 
 /** A shorter input could expire while its proposal is open. The contracts take no longer rating. */
 const [LEAST_DAYS, MOST_DAYS] = [14, 400];
@@ -22,3 +23,11 @@ export const validityField: Field<bigint> = {
     );
   },
 };
+
+/** Several nodes can answer behind one address, and a late one refuses a date that is in its future. */
+const LATE_SEC = 30n;
+
+/** The date of a new rating or curve, which may not be before that of the last one. */
+export async function dateInput(context: ActionContext, lastAt: bigint): Promise<bigint> {
+  return max(lastAt, (await chainTimeAt(context)) - LATE_SEC);
+}
