@@ -29,8 +29,8 @@ const WORDS = {
     ja: "このロットの証明は期限切れです。購入前にハードウェアを確認してください。",
   },
   changed: {
-    en: "The operator has swapped or moved the lot's devices since your first run with this limit, which has voided evidence.",
-    ja: "この上限で最初に実行した後に、GPU事業者がロットのGPUを交換または移設したため、証明が無効になっています。",
+    en: "Evidence has become void since your first run with this limit. The operator has swapped or moved devices, so it was not checked whether an auditor has revoked it.",
+    ja: "この上限で最初に実行した後に証明が無効になりました。GPU事業者がGPUを交換または移設しているため、監査人による取り消しかどうかは確認していません。",
   },
   firstRun: {
     en: "This machine knows no earlier run with this limit, so it has not checked whether the lot's evidence was revoked since you chose it.",
@@ -80,30 +80,27 @@ export function evidenceWarnings({ evidenceClass, attestedClass, isFrozen }: Lot
 }
 
 /**
- * A limit is chosen for the lot as the first run with it found it, so this refuses evidence that an auditor has revoked
- * since. What the operator can bring about gets only a warning, or it could shut bids out: an expiry, a swap, a move or a
- * freeze. `facility` holds the lien.
+ * A limit is chosen for the lot as the first run with it found it. This refuses evidence that has become void since, while
+ * the operator changed nothing, because only an auditor can do that. The operator must not be able to shut bids out.
  */
-export async function bindStandingBid(
-  context: ActionContext,
-  evidence: LotEvidence,
-  facility: string,
-  limit: string,
-): Promise<Text[]> {
+export async function bindStandingBid(context: ActionContext, evidence: LotEvidence, limit: string): Promise<Text[]> {
   if (context.memory === undefined) return [];
-  const { lotId, attestedClass, isFrozen } = evidence;
+  const { lotId, attestedClass } = evidence;
   const name = `evidence of lot ${lotId} for a bid of ${limit}`;
-  const [first] = await seenUnder(context, name);
-  const firstClass = Number(first?.["class"] ?? attestedClass);
-  // The registry counts freezes and revocations together, also that of a level which a swap has voided already.
-  const setbackCount = await answerOr(context.contracts.registry.setbackCount(facility), undefined);
-  const revocations = setbackCount === undefined ? "" : String(setbackCount - BigInt(isFrozen));
+  const [last] = await seenUnder(context, name);
+  const firstClass = Number(last?.["class"] ?? attestedClass);
+  const changes = String(await answerOr(context.contracts.registry.changeCount(lotId), 0n));
   const hasFallen = attestedClass < firstClass;
-  const facts = hasFallen ? first! : { class: String(firstClass), revocations };
+  const isRevoked = hasFallen && (last!["state"] === "revoked" || last!["changes"] === changes);
+  const facts = {
+    class: String(firstClass),
+    changes: hasFallen ? (last!["changes"] ?? "") : changes,
+    state: isRevoked ? "revoked" : "open",
+  };
   // A refused run prolongs the bid too. Otherwise a timer would buy the lot once its first run is forgotten.
   rememberOnly(context, name, facts, Number((await chainTimeAt(context)) + BID_IDLE_SEC));
-  demand(!hasFallen || (revocations !== "" && revocations === facts["revocations"]), "Seen_Changed", {
+  demand(!isRevoked, "Seen_Changed", {
     en: `Lot ${lotId} was attested to evidence class ${firstClass} when you first bid ${limit} for it, but an auditor has revoked evidence since, and it is attested to class ${attestedClass} now. Nothing was signed. Ask what has happened to the hardware. If you still want it, choose a limit that you have not used; a cent less is enough.`,
   });
-  return first === undefined ? [WORDS.firstRun] : hasFallen ? [WORDS.changed] : [];
+  return last === undefined ? [WORDS.firstRun] : hasFallen ? [WORDS.changed] : [];
 }

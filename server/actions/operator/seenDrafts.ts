@@ -8,9 +8,9 @@ import type { Text } from "../figures.ts";
 import { isSeen, remember, seenUnder, unseen, type Facts, type Seen } from "../seen.ts";
 import { exact, formatterOf, namedUnitOf } from "./amounts.ts";
 
-// A lot stands for the drafts that the account has made or signed on this machine. A draft that it has made stops counting
-// only by its own act: when it is withdrawn here, or opened. One that has lapsed or is void still counts, because a portal
-// or a lessee can bring that about. A list of drafts binds nothing, or a portal could make its own terms look checked.
+// A lot stands for the drafts that the account has made or signed on this machine. One that it has made counts until it is
+// opened, even if it has lapsed or is void, because a portal or a lessee can bring that about. A list of drafts binds
+// nothing, or a portal could make its own terms look checked.
 
 type Draft = Pick<LeaseDraft, "draftId" | "terms">;
 
@@ -66,10 +66,14 @@ export async function readSignatures(context: ActionContext, token: string): Pro
   );
 }
 
-export function forgetDraft({ memory }: ActionContext, draft: Draft): void {
+/** The lot stays bound, but not to this draft, which its lessee's signature could still open. */
+export function markWithdrawn({ memory }: ActionContext, draft: Draft): void {
   const kept = memory?.get(nameOf(draft)) ?? [];
-  const others = kept.filter(({ facts }) => facts["id"] !== draft.draftId);
-  if (others.length < kept.length) memory?.set(nameOf(draft), others);
+  const mark = (seen: Seen): Seen =>
+    seen.facts["id"] === draft.draftId
+      ? { ...seen, facts: { ...seen.facts, id: `${draft.draftId} (withdrawn)` } }
+      : seen;
+  if (kept.length > 0) memory?.set(nameOf(draft), kept.map(mark));
 }
 
 /** Refuses a draft that its lot does not stand for. Returns a warning if the lot stands for none. */

@@ -58,7 +58,7 @@ export function rememberLots(context: ActionContext, applicationId: string, lotI
 
 /** Refuses to approve other lots than the account named or was last shown. */
 export async function demandShownLots(context: ActionContext, { applicationId, lotIds }: Listing): Promise<void> {
-  const remedy = `Read the application again with: rackbond sponsor show --application ${applicationId}`;
+  const remedy = `Read it again with: rackbond sponsor show --application ${applicationId}. As its operator, name the lots again with: rackbond sponsor draft`;
   await isSeen(context, lotsNameOf(applicationId), { lots: lotIds.join() }, remedy);
 }
 

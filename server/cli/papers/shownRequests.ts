@@ -18,8 +18,19 @@ const nameOf = (holder: string) => `request of ${holder}`;
 
 const factsOf = ({ country, category }: Required<Stated>) => ({ country: countryName(country, "en"), category });
 
-export async function rememberRequests(context: ActionContext, requests: readonly CredentialRequest[]): Promise<void> {
+/** Returns a note for each request that was shown with other facts before. */
+export async function rememberRequests(
+  context: ActionContext,
+  requests: readonly CredentialRequest[],
+): Promise<string[]> {
   const shownAt = Number(await chainTimeAt(context));
+  const notes = requests.flatMap((request) => {
+    const { country, category } = context.memory?.get(nameOf(request.holder))[0]?.facts ?? factsOf(request);
+    const isSame = country === factsOf(request).country && category === request.category;
+    return isSame
+      ? []
+      : `Note: The request of ${request.holder} was for ${country}, ${category}, when you last saw it.`;
+  });
   for (const request of requests)
     rememberOnly(
       context,
@@ -27,6 +38,7 @@ export async function rememberRequests(context: ActionContext, requests: readonl
       { ...factsOf(request), shownAt: String(shownAt) },
       shownAt + BOUND_SEC,
     );
+  return notes;
 }
 
 export function forgetRequest(context: ActionContext, holder: string): void {

@@ -176,7 +176,9 @@ async function show(context: KeyContext, { application, api, save }: Flags): Pro
   const { deal: _deal, unit: _unit, file, ...facts } = dossier;
   const { stages, warnings: differences } = await progressOf(context, dossier);
   const warnings = [...differences, ...(await compareLots(context, dossier))];
-  if (dossier.lotIds.length > 0) rememberLots(context, dossier.applicationId, dossier.lotIds);
+  // An operator keeps being told if the portal has other lots than it named.
+  if (dossier.lotIds.length > 0 && dossier.operator !== context.account)
+    rememberLots(context, dossier.applicationId, dossier.lotIds);
   try {
     if (save !== undefined && !context.isDryRun) writeFileSync(save, `${file.trimEnd()}\n`, { flag: "wx" });
   } catch (error) {

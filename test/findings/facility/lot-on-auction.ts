@@ -59,14 +59,22 @@ describe("A loan's lot on auction", function () {
     expect((await w.done(w.alice, BID)).text).to.contain("has swapped or moved");
   });
 
-  for (const isSwapFirst of [true, false])
-    it(`is not bought if a swap comes ${isSwapFirst ? "before" : "after"} the revocation`, async () => {
-      await begin();
-      const steps = [swap, () => w.registry.revokeAttestation(1, 1)];
-      for (const step of isSwapFirst ? steps : steps.toReversed()) await step();
-      await fall();
+  it("stays refused after a swap, once a run has seen the revocation", async () => {
+    await begin();
+    await w.registry.revokeAttestation(1, 1);
+    for (const step of [fall, swap]) {
+      await step();
       expect((await w.run(w.alice, BID)).text).to.contain("Seen_Changed");
-    });
+    }
+  });
+
+  it("stays a risk: it is bought with a warning if a swap has hidden the revocation", async () => {
+    await begin();
+    await swap();
+    await w.registry.revokeAttestation(1, 1);
+    await fall();
+    expect((await w.done(w.alice, BID)).text).to.contain("not checked whether an auditor has revoked it");
+  });
 
   it("is bought although its attestation has lapsed", async () => {
     await attest(1, (await w.time.latest()) + 3600);

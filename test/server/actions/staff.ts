@@ -152,6 +152,18 @@ describe("the staff's commands", () => {
     expect(plan.warnings![0]!.en).to.contain("The effect on Rackbond One is not known");
   });
 
+  it("date a rating so that a late node accepts it, but not before the last one", async () => {
+    const { valuation } = s.as(s.cast.admin);
+    const headAt = async () => (await s.provider.getBlock("latest"))!.timestamp;
+    const plannedAt = await headAt();
+    await run(s.cast.admin, `${rate} --grade good`);
+    expect(Number((await valuation.ratingOf(s.bob)).asOfAt)).to.equal(plannedAt - 30);
+    const asOfAt = await headAt();
+    await send(valuation.rate(s.bob, { asOfAt, maxAgeSec: 90 * DAY, lesseeBucket: 2 }));
+    await run(s.cast.admin, `${rate} --grade weak`);
+    expect(Number((await valuation.ratingOf(s.bob)).asOfAt)).to.equal(asOfAt);
+  });
+
   it("propose, wait, and then execute or cancel", async () => {
     const first = await previewOf(`${rate} --grade weak`, s.alice);
     expect(await run(s.alice, `${rate} --grade good`, 1)).to.contain(first.proposalId);

@@ -29,6 +29,8 @@ describe("the lines of 0.8.0's guides, unchanged", () => {
   let portal: Awaited<ReturnType<typeof serve>>;
   let reset: () => Promise<void>;
   let testCount = 0;
+  /** A request that the API carries out, but that is answered with an error. */
+  let failing: string | undefined;
   /** By the method and the path of a request. */
   let changes: Record<string, (answer: never) => object>;
 
@@ -68,7 +70,9 @@ describe("the lines of 0.8.0's guides, unchanged", () => {
         const real = await api.app.inject({ method: method as "GET", url, headers, payload, remoteAddress });
         const change = changes[`${method} ${url.split("?")[0]}`];
         const { "content-length": _, ...kept } = real.headers;
-        response.writeHead(real.statusCode, kept).end(change ? JSON.stringify(change(real.json())) : real.rawPayload);
+        response
+          .writeHead(failing === `${method} ${url}` ? 422 : real.statusCode, kept)
+          .end(change ? JSON.stringify(change(real.json())) : real.rawPayload);
       });
     });
     await s.provider.send("anvil_setBalance", [STRANGER.address, toQuantity(parseEther("1"))]);
@@ -262,11 +266,22 @@ describe("the lines of 0.8.0's guides, unchanged", () => {
         await done(s.cast.operator, `rackbond operator lease open --draft ${draftId}`);
       });
 
-    it("give way to one from elsewhere, with a note, after one was withdrawn here", async () => {
-      await drafted();
+    it("include none that was withdrawn here, and stay bound", async () => {
+      const own = await stored(await drafted());
       await done(s.cast.operator, `rackbond operator lease withdraw --lot ${FREE}`);
+      for (const one of [own, await draftingElsewhere("--rent 900")]) {
+        listing(one);
+        expect((await run(s.cast.operator, OPEN)).said).to.include(`id was ${own.draftId} (withdrawn)`);
+      }
+    });
+
+    it("include one that the portal has answered with an error", async () => {
+      const line = `rackbond operator lease draft --lot ${FREE} --lessee ${s.bob.address} --rent 14000`;
+      failing = "POST /v1/lease-drafts";
+      expect((await run(s.cast.operator, line)).code).to.equal(1);
+      failing = undefined;
       await draftingElsewhere("--rent 900");
-      expect(await done(s.cast.operator, OPEN)).to.include(UNCHECKED);
+      expect((await run(s.cast.operator, OPEN)).said).to.include("rent was 14,000.00");
     });
 
     it("give way to a later lease after one was opened", async () => {
@@ -307,13 +322,13 @@ describe("the lines of 0.8.0's guides, unchanged", () => {
   });
 
   describe("an application", () => {
-    const submitted = async (name: string, flags = "", more = {}) => {
+    const submitted = async (name: string, flags = "", more = {}, by = s.cast.operator) => {
       const lots = [{ model: MODEL.name, gpus: 8, country: "US", cost: "200000", lease: { rent: "12000" } }];
       const classes = [{ principal: "50000", coupon: "8.25%" }];
       const deal = { start: "2026-02-01", name, termMonths: 24, lots, classes, ...more };
       writeFileSync(join(s.folder, "deal.json"), JSON.stringify(deal));
       const line = `rackbond sponsor submit --json --deal deal.json --lessees ${s.bob.address.toLowerCase()} ${flags}`;
-      return (JSON.parse(await done(s.cast.operator, line)) as Application).applicationId;
+      return (JSON.parse(await done(by, line)) as Application).applicationId;
     };
     const changing = (applicationId: string, fields: Partial<Application>) =>
       void (changes[`GET /v1/applications/${applicationId}`] = (real: Application) => ({ ...real, ...fields }));
@@ -362,13 +377,19 @@ describe("the lines of 0.8.0's guides, unchanged", () => {
       });
 
     it("is not approved with other lots than were last shown", async () => {
-      const applicationId = await submitted("moved");
+      const applicationId = await submitted("moved", `--operator ${s.cast.operator.address}`, {}, s.alice);
       await drafting(applicationId);
       changing(applicationId, { lotIds: ["1"] });
       const approve = () => run(s.cast.operator, `rackbond sponsor approve --application ${applicationId}`);
       expect((await approve()).said).to.include(`lots was ${FREE} and is now 1`);
       await show(applicationId);
-      expect((await approve()).said).not.to.include("Seen_Changed");
+      expect((await approve()).said, "its operator has named other lots").to.include("Seen_Changed");
+      const asSponsor = (verb: string) => run(s.alice, `rackbond sponsor ${verb} --application ${applicationId}`);
+      await asSponsor("show");
+      changes = {};
+      expect((await asSponsor("approve")).said).to.include(`lots was 1 and is now ${FREE}`);
+      await asSponsor("show");
+      expect((await asSponsor("approve")).said).not.to.include("Seen_Changed");
     });
 
     it("has no facility that the chain does not confirm", async () => {

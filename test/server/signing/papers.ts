@@ -94,6 +94,12 @@ describe("papers that are signed beside a false portal", () => {
       await expectRefused(s.cast.kycProvider, SIGN, {}, "category was Professional and is now Institutional");
     });
 
+    it("is listed with a note if it has changed since the last list", async () => {
+      expect((await list()).said).to.equal("");
+      await request("Singapore", "Professional");
+      expect((await list()).said).to.contain("was for Japan, Professional");
+    });
+
     it("is not listed under another spelling of its holder, or twice", async () => {
       const twice = { [LIST]: ({ items }: Page<CredentialRequest>) => ({ items: [...items, ...items], next: null }) };
       for (const changes of [listing(({ holder }) => ({ holder: `${holder} ` })), twice])
