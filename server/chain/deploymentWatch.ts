@@ -6,7 +6,8 @@ import type { ContractRunner } from "ethers";
 import { messageOf } from "../base/failure.ts";
 import { readJsonFile } from "../base/jsonFile.ts";
 import { contractsAt } from "../protocol/contracts.ts";
-import { marketId, parseDeployment, type Deployment } from "../protocol/deployment.ts";
+import { parseDeployment, type Deployment } from "../protocol/deployment.ts";
+import { marketId } from "../protocol/marketId.ts";
 import { isLocalChain } from "./pace.ts";
 
 // Lets a running service take a new deal from its deployment file: added facilities, markets and index feeds. It replaces

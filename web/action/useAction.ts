@@ -60,7 +60,11 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
   const planned = async (): Promise<Stage> => {
     const { demandAccount, demandBlock, failureOf, FailedAction } = await import("../wallet/chain.ts");
     try {
-      const [chain, { batchingOf }] = await Promise.all([openChain(), import("../wallet/batches.ts")]);
+      const [chain, { batchingOf }, { demandOwnContracts }] = await Promise.all([
+        openChain(),
+        import("../wallet/batches.ts"),
+        import("../../server/actions/ownContracts.ts"),
+      ]);
       demandAccount(chain, opener);
       const asking = isNamed || sessionStorage.getItem(singleKey(chain)) !== null ? undefined : batchingOf(chain);
       const deferring = isNamed ? await import("../saved/deferred.ts") : undefined;
@@ -75,7 +79,10 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
       };
       const { plan, grants } = await chain.reading(async () => {
         const made = await action.current.plan(planning, mined.current);
-        return { plan: made, grants: made.isUndoing === true ? [] : await grantsOf(chain, made.steps) };
+        if (made.isUndoing === true) return { plan: made, grants: [] };
+        const calls = made.steps.flatMap((step) => ("data" in step ? step : (step.inBatch ?? [])));
+        const [given] = await Promise.all([grantsOf(chain, made.steps), demandOwnContracts(chain, calls)]);
+        return { plan: made, grants: given };
       });
       if (plan.steps.some(({ label }) => mined.current.has(englishOf(label))))
         throw new FailedAction("Action_PartlyDone", {});

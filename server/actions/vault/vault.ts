@@ -89,9 +89,11 @@ export function waitingIn(requests: readonly VaultRequest[]): bigint {
 /** A context in which the vault and the settlement token are those of another currency. */
 export async function inVault<Context extends Omit<ActionContext, "account">>(
   context: Context,
-  place: VaultPlace | undefined,
+  named: Pick<VaultPlace, "code"> | undefined,
 ): Promise<Context> {
-  if (place === undefined || place.code === DOLLAR) return context;
+  // A page has the vault's address from the API, so only the currency is taken.
+  const place = vaultIn(context.deployment, named?.code);
+  if (place.code === DOLLAR) return context;
   const addresses = { ...context.deployment.addresses, vault: place.address, asset: place.asset };
   return {
     ...context,

@@ -1,7 +1,7 @@
 import { buyClaim } from "../../../server/actions/vault/vaultClaim.ts";
 import type { VaultHolding } from "../../../server/schemas/exchange.ts";
 import { ActionButton } from "../../action/action.tsx";
-import { planned } from "../../action/planned.tsx";
+import { plannedInClass } from "../../action/planned.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { useTrancheTitle } from "../../parts/tranche/useTrancheTitle.ts";
@@ -19,16 +19,17 @@ export function VaultOffers({ holdings, formatter }: { holdings: readonly VaultH
     { title: words.offerPrice, isFigure: true, cell: (one) => cash(BigInt(one.offeredAssets!)) },
     {
       title: words.buyOffer,
-      cell: ({ facility, classIndex, classToken: token }) => (
-        <ActionButton
-          size="xs"
-          action={planned(buyClaim.title, (context) =>
-            buyClaim.plan(context, { class: { facility, classIndex: BigInt(classIndex), token } }),
-          )}
-        >
-          {words.buyOffer}
-        </ActionButton>
-      ),
+      cell: ({ facility, classIndex, classToken: token }) => {
+        const place = { facility, classIndex: BigInt(classIndex), token };
+        return (
+          <ActionButton
+            size="xs"
+            action={plannedInClass(buyClaim.title, place, (context) => buyClaim.plan(context, { class: place }))}
+          >
+            {words.buyOffer}
+          </ActionButton>
+        );
+      },
     },
   ];
   return (

@@ -5,6 +5,7 @@ import { isUnhealthy, rangeOf, saleOf, type Sale } from "../../../server/model/l
 import type { MarketPosition, MarketPrice, MarketTotals } from "../../../server/model/market.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
 import { collateralPrices, flagOf } from "../../../server/protocol/financing/collateralSale.ts";
+import { marketId } from "../../../server/protocol/marketId.ts";
 import type { Chain } from "../../wallet/chain.ts";
 
 /** The API's figures of a market as numbers. */
@@ -62,7 +63,8 @@ async function ownSale(chain: Chain, market: Market, position: MarketPosition): 
   return saleOf(rangeOf(prices, totals, position), params.lltv, flag, nowAt);
 }
 
-/** The market as the contract and the actions take it. */
-export function placeOf({ id, params }: Market): MarketPlace {
+/** The market as the contract and the actions take it. Its id is computed, so that a plan reads what it signs. */
+export function placeOf({ params }: Market): MarketPlace {
+  const id = marketId([params.loanToken, params.collateralToken, params.oracle, params.irm, params.lltv]);
   return { id, params: { ...params, lltv: BigInt(params.lltv) } };
 }

@@ -3,7 +3,7 @@ import { useState } from "react";
 import { claim, transfer } from "../../../../server/actions/shares/shares.ts";
 import { typedAccount } from "../../../../server/wording/typedAddress.ts";
 import { ActionButton } from "../../../action/action.tsx";
-import { planned } from "../../../action/planned.tsx";
+import { planned, plannedInClass } from "../../../action/planned.tsx";
 import { Hint } from "../../../components/Hint.tsx";
 import type { MoneyUnit } from "../../../components/Money.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
@@ -76,8 +76,10 @@ function TransferForm({ place, coin }: HoldingActionsProps) {
     return { shares, frozenShares };
   });
   const { value: receiver = "", fault } = typedAccount(to);
-  const action = planned(words.transferTitle(symbol), (context) =>
-    transfer.plan(context, { class: classOf(place), shares: input.units ?? 0n, to: receiver }),
+  const action = plannedInClass(
+    words.transferTitle(symbol),
+    { ...classOf(place), decimalCount: coin.decimalCount },
+    (context) => transfer.plan(context, { class: classOf(place), shares: input.units ?? 0n, to: receiver }),
   );
   const free = own && (own.shares > own.frozenShares ? own.shares - own.frozenShares : 0n);
   return (

@@ -5,7 +5,7 @@ import { firstText } from "../../../../server/actions/fields.ts";
 import { amountsAt, order, orderPlan } from "../../../../server/actions/trading/orders.ts";
 import { withReturns } from "../../../../server/actions/shares/returns.ts";
 import { ActionButton } from "../../../action/action.tsx";
-import { planned } from "../../../action/planned.tsx";
+import { plannedInClass } from "../../../action/planned.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { clearing } from "../../../components/clearing.ts";
 import { useWords } from "../../../language.tsx";
@@ -28,11 +28,17 @@ export function OrderForm({ facts, of, isBuying }: TrancheProps & { isBuying: bo
   const held = useOwn(["trade", of.token], (chain) => chain.contracts.classToken(of.token).balanceOf(chain.account));
   const [days, setDays] = useState(firstText(fields.days));
   const [hasAccrued, setAccrued] = useState(firstText(fields.withAccrued) !== "");
-  const placing = planned(words.placeTitle(fullName(facts, of)), async (asker) => {
+  const named = {
+    ...place,
+    classIndex: BigInt(of.classIndex),
+    token: of.token,
+    decimalCount: facility.assetDecimalCount,
+  };
+  const placing = plannedInClass(words.placeTitle(fullName(facts, of)), named, async (asker) => {
     const context = askingOnce(asker);
     const placement = {
       shareToken: of.token,
-      asset: facility.asset,
+      asset: await context.contracts.facility(facility.address).asset(),
       ...amountsAt(amount.units ?? 0n, price.units ?? 0n, !isBuying, hasAccrued),
       dayCount: BigInt(days),
       maxFeeBps: await fields.maxFee.read(firstText(fields.maxFee), context, {} as never),

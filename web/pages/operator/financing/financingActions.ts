@@ -13,15 +13,17 @@ import type { financingWords } from "../../../parts/servicing/financingWords.ts"
 
 /** What can be done between a lot and a facility. */
 export function financingActions(words: (typeof financingWords)["ja"], lot: LotDetail, advance: Advance) {
-  const [lotId, lender] = [BigInt(lot.lotId), lenderOf(advance)];
+  const lotId = BigInt(lot.lotId);
   return {
-    offer: planned(words.offerTitle(lot.lotId, advance.name), (context) => planOffer(context, lotId, lender)),
+    offer: planned(words.offerTitle(lot.lotId, advance.name), async (context) =>
+      planOffer(context, lotId, await lenderOf(context, advance)),
+    ),
     withdrawOffer: planned(words.withdrawOffer, (context) => planOfferWithdrawal(context, lotId, advance.name)),
-    release: planned(words.release, (context) => planRelease(context, lotId, lender)),
+    release: planned(words.release, async (context) => planRelease(context, lotId, await lenderOf(context, advance))),
     // After a failure, a new preview has only the steps that are left: a second draw would borrow the amount again.
     draw: (assets: bigint, isPaying: boolean) =>
-      planned(words.drawTitle(lot.lotId), (context, mined) =>
-        planDraw(context, lotId, lender, {
+      planned(words.drawTitle(lot.lotId), async (context, mined) =>
+        planDraw(context, lotId, await lenderOf(context, advance), {
           assets: mined.has(DRAW_STEPS.draw.en) ? 0n : assets,
           owedAssets: isPaying && !mined.has(DRAW_STEPS.pay.en) ? assets : 0n,
         }),
