@@ -122,13 +122,18 @@ function StepForm({ kind, obstacle, busyWith, resume }: StepFormProps) {
   );
 }
 
+/** The figures and warnings for those who sign a file. */
+function descriptionOf({ summary, savedBlock }: SavedAction, say: ReturnType<typeof useLabels>): string {
+  return [...summary, checkedText(savedBlock)].map(say).join("\n");
+}
+
 function CallFiles({ action, step: { calls } }: { action: SavedAction; step: DeferredCalls }) {
   const words = useWords(savedWords);
   const say = useLabels();
   const from = useWallet().account!;
   const { chainId } = useAnswer("/v1/deployment").data!;
   const name = `Rackbond: ${say(action.title)}`;
-  const description = [...action.summary, checkedText(action.savedBlock)].map(say).join("\n");
+  const description = descriptionOf(action, say);
   const plain = calls.map(({ to, data, label }) => ({ to, value: "0", data, label: englishOf(label) }));
   return (
     <>
@@ -143,11 +148,14 @@ function CallFiles({ action, step: { calls } }: { action: SavedAction; step: Def
 
 function Message({ action, step: { request } }: { action: SavedAction; step: DeferredSignature }) {
   const words = useWords(savedWords);
+  const say = useLabels();
+  // Signing in has no figures.
+  const file = action.summary.length === 0 ? request : { description: descriptionOf(action, say), ...request };
   return (
     <>
       <Hint>{words.signHint}</Hint>
       <Group>
-        <FileButton action={action} kind="message" text={() => jsonText(request)} />
+        <FileButton action={action} kind="message" text={() => jsonText(file)} />
       </Group>
       <details>
         <summary>{words.showMessage}</summary>

@@ -138,17 +138,20 @@ function Withdrawal({ draft, isLessee, isOperator }: { draft: LeaseDraft; isLess
   const { attempt, failure } = useAttempt();
   const { draftId, state, signedAt } = draft;
   const withdraw = () => attempt("withdraw", () => tell("DELETE", `/v1/lease-drafts/${draftId}`));
-  if (isLessee && signedAt !== null)
+  // The plan tells a lessee if it voids nothing, which the API may be wrong about.
+  if (isLessee && (signedAt !== null || state !== "Withdrawn"))
     return (
       state !== "Opened" && (
         <ActionButton
           size="xs"
           variant="default"
-          action={planned(words.voidSignature, (context) => planDraftWithdrawal(context, draft))}
+          action={planned(signedAt === null ? words.withdraw : words.voidSignature, (context) =>
+            planDraftWithdrawal(context, draft),
+          )}
         />
       )
     );
-  if (state === "Opened" || state === "Withdrawn" || !(isLessee || isOperator)) return null;
+  if (state === "Opened" || state === "Withdrawn" || !isOperator) return null;
   return (
     <>
       <Button size="xs" variant="default" onClick={withdraw}>
