@@ -1,0 +1,121 @@
+import { expect } from "chai";
+
+import type { Call } from "../../server/actions/action.ts";
+import { lenderOf } from "../../server/actions/operator/lenders.ts";
+import { movesPlan } from "../../server/actions/lending/markets.ts";
+import { demandClass, demandOwnContracts } from "../../server/actions/ownContracts.ts";
+import { inVault } from "../../server/actions/vault/vault.ts";
+import { INTERFACES } from "../../server/protocol/contracts.ts";
+import { marketId } from "../../server/protocol/marketId.ts";
+import type { Advance } from "../../server/schemas/operators.ts";
+import { DEPLOYMENT, MARKET, argumentsOf, at, by, casesOf, scripted } from "../worlds/scripted.ts";
+
+const FOREIGN = "Action_ForeignContract";
+const YEN = { code: "JPY", address: at("yenVault"), asset: at("yen") };
+
+// The deployment lacks the facility "newer". The stranger's contracts answer as true ones do.
+const USUAL = {
+  deployment: { ...DEPLOYMENT, vaults: [YEN] },
+  "facilities.isFacility": by({ facility: true, newer: true }, false),
+  "currencies.currencyOf": by({ yen: { code: "0x4a5059", decimalCount: 18n } }, { decimalCount: 0n }),
+  "facility.asset": at("asset"),
+  "facility.sponsor": at("sponsor"),
+  "facility.classToken": by({ 0: at("senior"), 1: at("equity") }),
+  "senior.decimals": 6n,
+  "yen.decimals": 18n,
+  "newer.asset": at("unlisted"),
+  "newer.classCount": 1n,
+  "newer.classToken": at("newerClass"),
+  "newerClass.facility": at("newer"),
+  "stranger.asset": at("strangersToken"),
+  "stranger.sponsor": at("sponsor"),
+  "stranger.classCount": 1n,
+  "stranger.classToken": at("strangersClass"),
+  "strangersClass.facility": at("stranger"),
+  "claimingClass.facility": at("newer"),
+};
+
+describe("portal: addresses that the API names", () => {
+  describe("in a plan's calls", () => {
+    const calling = (to: string) => ({ to: at(to), data: "0x12345678" });
+    const moving = (name: "approve" | "transfer", token: string, to: string) => {
+      return { to: at(token), data: INTERFACES.classToken.encodeFunctionData(name as "approve", [at(to), 1n]) };
+    };
+    const bidding = (token: string) => {
+      const args = argumentsOf(INTERFACES.markets.getFunction("bid").inputs, { collateralToken: at(token) });
+      return { to: at("markets"), data: INTERFACES.markets.encodeFunctionData("bid", args as never) };
+    };
+    const run = casesOf(USUAL, ({ context, answers }) => demandOwnContracts(context, answers["calls"] as Call[]));
+    const accepts = (title: string, ...calls: Call[]) => run(`accepts ${title}`, { calls }, "");
+    const refuses = (title: string, ...calls: Call[]) => run(`refuses ${title}`, { calls }, FOREIGN);
+
+    accepts("the deployment's contracts", ...["leases", "yenVault", "facility", "senior"].map(calling));
+    accepts("a facility and a class that are newer than the deployment", calling("newer"), calling("newerClass"));
+    accepts("an approval of any token for the exchange", moving("approve", "strangersToken", "exchange"));
+    accepts("a payment in a listed token", moving("transfer", "yen", "operator"));
+    accepts("a payment in a facility's own token", calling("newer"), moving("transfer", "unlisted", "operator"));
+    accepts("a bid for a class", bidding("senior"));
+    refuses("a call of a stranger's contract", calling("leases"), calling("stranger"));
+    refuses("an approval for it", moving("approve", "asset", "stranger"));
+    refuses("a class of it", calling("strangersClass"));
+    refuses("a token that only names a true facility", calling("claimingClass"));
+    refuses("a payment in another token", calling("facility"), moving("transfer", "strangersToken", "operator"));
+    refuses("a listed token as a spender", moving("approve", "asset", "yen"));
+    refuses("a bid for a stranger's token", bidding("strangersClass"));
+  });
+
+  describe("as a class", () => {
+    const check = casesOf(
+      { ...USUAL, facility: "facility", token: "senior", decimalCount: 6 },
+      ({ context, answers }) => {
+        const [facility, token] = [at(answers["facility"] as string), at(answers["token"] as string)];
+        return demandClass(context, { facility, classIndex: 0n, token }, answers["decimalCount"] as number);
+      },
+    );
+    check("accepts a true one", {}, "");
+    check("refuses a stranger's facility", { facility: "stranger", "stranger.classToken": at("senior") }, FOREIGN);
+    check("refuses the token of another class", { token: "equity", "equity.decimals": 6n }, FOREIGN);
+    check("refuses other decimals", { decimalCount: 8 }, FOREIGN);
+  });
+
+  describe("as a lender", () => {
+    const { inputs } = INTERFACES.facilities.getEvent("FacilityCreated");
+    const created = argumentsOf(inputs, { facility: at("facility"), advanceBps: 7_000n, initialReserveAssets: 5n });
+    const events = [["facilities", "FacilityCreated", created]];
+    const check = casesOf({ ...USUAL, events, facility: "facility" }, async ({ context, answers }) => {
+      const facility = at(answers["facility"] as string);
+      const lies = { sponsor: at("stranger"), asset: at("yen"), advanceBps: 1, keptAssets: "9", minEvidenceClass: 0 };
+      const lender = await lenderOf(context, { ...lies, facility } as Advance);
+      return [lender.sponsor, lender.asset, lender.advanceBps, lender.initialReserveAssets];
+    });
+    check("takes its terms from the chain", {}, "sponsor, asset, 7000, 5");
+    check("takes its sponsor and token from a node without history", { events: [] }, "sponsor, asset, 1, 9");
+    check("refuses a stranger's contract", { facility: "stranger" }, FOREIGN);
+  });
+
+  describe("as a market", () => {
+    const params = { ...MARKET.params, oracle: at("stranger") };
+    casesOf(USUAL, ({ context }) => movesPlan(context, { id: MARKET.id, params }, [{ verb: "borrow", asked: 1n }]))(
+      "refuses a known id with other parameters",
+      {},
+      "Invest_UnknownMarket",
+    );
+
+    it("computes the id from the parameters", async () => {
+      const { placeOf } = (await import(import.meta.resolve("../../web/parts/loans/marketNow.ts"))) as {
+        placeOf: (market: object) => { id: string };
+      };
+      expect(placeOf({ id: MARKET.id, params }).id).to.equal(marketId(Object.values(params)));
+    });
+  });
+
+  it("takes a vault and its token from the deployment", async () => {
+    const { context } = scripted(USUAL);
+    const vault = { attach: (target: string) => ({ target }) };
+    const given = { ...context, contracts: { ...context.contracts, vault } as never as typeof context.contracts };
+    const named = { ...YEN, address: at("stranger"), asset: at("asset") };
+    const { deployment, contracts } = await inVault(given, named);
+    expect(deployment.addresses).to.include({ vault: YEN.address, asset: YEN.asset });
+    expect(contracts.vault.target).to.equal(YEN.address);
+  });
+});
