@@ -3,6 +3,7 @@ import { id } from "ethers";
 import { raiseEndOf } from "../../model/deal/raiseEnd.ts";
 import { FACILITY_STATES } from "../../protocol/deal.ts";
 import { termsDigest } from "../../protocol/leaseTerms.ts";
+import { counted } from "../../protocol/plural.ts";
 import { domainOf } from "../../protocol/typed.ts";
 import { formatAssets } from "../../protocol/units.ts";
 import { drawDeadlineText } from "../../wording/raiseDeadlines.ts";
@@ -166,7 +167,7 @@ async function approvalStages(context: ActionContext, dossier: Dossier): Promise
         const { lotId, lessee, periodCount } = terms;
         const rent = describeRent(terms, dossier.unit);
         return {
-          en: `Lot ${lotId}, for ${periodCount} months at ${rent.en}: ${lessee} signs the draft, then the operator opens it.`,
+          en: `Lot ${lotId}, for ${counted(periodCount, "month")} at ${rent.en}: ${lessee} signs the draft, then the operator opens it.`,
           ja: `ロット${lotId}（${periodCount}か月、賃料は${rent.ja}）：${lessee}が契約案に署名し、GPU事業者が開始します。`,
         };
       }),

@@ -6,7 +6,7 @@ import { join, resolve, sep } from "node:path";
 import { Option } from "commander";
 
 import { replaceFileSync } from "../../base/disk.ts";
-import { Failure } from "../../base/failure.ts";
+import { Failure, messageOf } from "../../base/failure.ts";
 import { runToEnd } from "../../base/subprocess.ts";
 import { sshKeyIn } from "../../protocol/compute/sshKey.ts";
 import { printable } from "../../protocol/printable.ts";
@@ -63,9 +63,14 @@ export async function freshIdentity(scratch: string): Promise<Identity> {
 /** Copies a fresh key to the buyer's folder, and waits until the disk has it. */
 export function kept(options: KeyOptions, { file: fresh, accessKey }: Identity): Identity {
   const file = keptFileOf(options, accessKey);
-  mkdirSync(folderOf(options), { recursive: true, mode: 0o700 });
-  replaceFileSync(file, readFileSync(fresh, "utf8"));
-  replaceFileSync(`${file}.pub`, `${accessKey}\n`);
+  try {
+    mkdirSync(folderOf(options), { recursive: true, mode: 0o700 });
+    replaceFileSync(file, readFileSync(fresh, "utf8"));
+    replaceFileSync(`${file}.pub`, `${accessKey}\n`);
+  } catch (error) {
+    const remedy = "name a folder that can be written with --folder, or your own key with --identity";
+    throw new Failure("Compute_NoSsh", `the new SSH key cannot be kept (${messageOf(error)}); ${remedy}`);
+  }
   return { file, accessKey };
 }
 
