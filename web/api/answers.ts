@@ -97,6 +97,7 @@ import type { LotPriceSchema } from "../../server/schemas/price.ts";
 import type { ProfileSchema } from "../../server/schemas/profiles.ts";
 import type { PublishedProspectusSchema } from "../../server/schemas/prospectus.ts";
 import type { SealingSchema } from "../../server/schemas/readings.ts";
+import type { RecordRowsSchema, RecordSchema } from "../../server/schemas/record.ts";
 import type {
   AlertSchema,
   BondSchema,
@@ -230,6 +231,8 @@ export interface Answers {
   "/v1/lots/:lotId/financing/:address": Static<typeof LotPriceSchema>;
   "/v1/lots/:lotId/income": Page<Static<typeof IncomeMonthSchema>>;
   "/v1/lots/:lotId/meters": Page<Static<typeof LotMeterSchema>>;
+  "/v1/lots/:lotId/record": Static<typeof RecordSchema>;
+  "/v1/lots/:lotId/record/gpus": Static<typeof RecordRowsSchema>;
   "/v1/markets": Page<Static<typeof MarketSchema>>;
   "/v1/markets/:id": Static<typeof MarketSchema>;
   "/v1/markets/:id/history": Page<Static<typeof MarketPointSchema>>;
