@@ -20,13 +20,13 @@ import { addressField } from "./fields.ts";
 import { sentence, time } from "./figures.ts";
 
 const WORDS = {
-  sign: { en: "Sign the credential", ja: "資格証明に署名" },
+  sign: { en: "Sign the credential", ja: "保有資格に署名" },
   issued: { en: "Issued", ja: "発行日時" },
   isOthers: (holder: string) => ({
     en: `The portal gave you the credential of ${holder}, which is not your account. Nothing was sent. Tell the platform.`,
-    ja: `ポータルが返した資格証明は${holder}のもので、あなたのアカウントのものではありません。何も送信されていません。プラットフォームに連絡してください。`,
+    ja: `ポータルが返した保有資格は${holder}のもので、このアカウントのものではありません。何も送信されていません。プラットフォームに連絡してください。`,
   }),
-  present: { en: "Present the credential", ja: "資格証明を提示" },
+  present: { en: "Present the credential", ja: "保有資格を提示" },
   country: { en: "Country of residence", ja: "居住国" },
   category: { en: "Category", ja: "区分" },
   Retail: { en: "Retail", ja: "個人" },
@@ -37,7 +37,7 @@ const WORDS = {
     en: "Your account, its country and its category become public on the chain. Your name does not.",
     ja: "アカウント、国、区分はチェーン上で公開されます。氏名は公開されません。",
   },
-  revoke: { en: "Revoke a credential", ja: "資格証明を取り消す" },
+  revoke: { en: "Revoke a credential", ja: "保有資格を取り消す" },
   holder: { en: "Holder", ja: "保有者" },
   revoked: { en: "revoked", ja: "取消済み" },
   isNoFreeze: (holder: string) => ({
@@ -46,11 +46,11 @@ const WORDS = {
   }),
   isNotOurs: {
     en: "This account does not use a credential of yours, so its permission stays as it is. Only credentials that you have signed so far become void. Check the address.",
-    ja: "このアカウントはあなたの資格証明を使っていないため、保有の許可は変わりません。これまでにあなたが署名した資格証明だけが無効になります。アドレスを確認してください。",
+    ja: "このアカウントはご自身が署名した保有資格を使っていないため、持分を保有できるかどうかは変わりません。これまでにご自身が署名した保有資格だけが無効になります。アドレスを確認してください。",
   },
   isListed: {
     en: "The compliance officer has listed this account, so it can receive shares without a credential.",
-    ja: "このアカウントはコンプライアンス担当が登録しているため、資格証明がなくても持分を受け取れます。",
+    ja: "このアカウントはコンプライアンス担当が登録しているため、保有資格を提示しなくても持分を受け取れます。",
   },
 };
 
@@ -85,7 +85,7 @@ export async function planCredential(
   return {
     done: sentence(
       "You signed the credential. Its holder presents it next.",
-      "資格証明に署名しました。次は保有者が提示します。",
+      "保有資格に署名しました。次は保有者が提示します。",
     ),
     steps: [sign],
     effects: [
@@ -128,7 +128,7 @@ export async function planPresenting(
   const isPresented = (await gate.lastIssuedAt(holder)) === BigInt(issuedAt);
   const call = () => gate.present.populateTransaction(gateCredential(credential), signature);
   return {
-    done: sentence("You presented your credential.", "資格証明を提示しました。"),
+    done: sentence("You presented your credential.", "保有資格を提示しました。"),
     steps: isPresented ? [] : [await stepOf(WORDS.present, call())],
     effects: credentialEffects(credential),
     warnings: [WORDS.isPublic],
@@ -146,7 +146,7 @@ export const revokeCredential = defineAction({
   async plan({ contracts: { gate }, account }, { holder }) {
     demand(await gate.isProvider(account), "Credential_NotProvider", {
       en: `The gate does not list ${account} as a KYC provider. Use the account that signed the credential.`,
-      ja: `${account}はKYCプロバイダーとして登録されていません。資格証明に署名したアカウントを使ってください。`,
+      ja: `${account}はKYCプロバイダーとして登録されていません。保有資格に署名したアカウントを使ってください。`,
     });
     const { provider, expiresAt, listed } = await gate.holderOf(holder);
     const isOurs = provider.toLowerCase() === account.toLowerCase();

@@ -37,11 +37,11 @@ const WORDS = {
   }),
   isForged: {
     en: "The portal's last version of the prospectus has no valid signature of yours, so a new one cannot take its documents, budgets and ties. Nothing was signed. Tell the platform.",
-    ja: "ポータルにある最新の目論見書にはあなたの有効な署名がないため、その文書、予算、ベンダーとの関係を引き継げません。署名は行われていません。プラットフォームに連絡してください。",
+    ja: "ポータルにある最新の目論見書にはご自身の有効な署名がないため、その文書、予算、ベンダーとの関係を引き継げません。署名は行われていません。プラットフォームに連絡してください。",
   },
   isUnproven: {
     en: "Your account does not accept the signature of the portal's last version. That is normal if its owners have changed. Check the documents, budgets and ties that this version takes from it.",
-    ja: "ポータルにある最新版の署名を、あなたのアカウントで確認できません。オーナーを変更した場合は正常です。この版が引き継ぐ文書、予算、ベンダーとの関係を確認してください。",
+    ja: "ポータルにある最新版の署名を、このアカウントで確認できません。オーナーを変更した場合は正常です。この版が引き継ぐ文書、予算、ベンダーとの関係を確認してください。",
   },
   isLost: (version: number) => ({
     en: `The portal lacks version ${version}, which you published from here. Documents, budgets and ties are taken from your own copy. Tell the platform.`,

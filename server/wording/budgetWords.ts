@@ -21,9 +21,9 @@ const ja: typeof en = {
   row: (row, amount) =>
     `${row.lotId === "0" ? `${row.model} ${row.gpuCount}基あたり` : `ロット${row.lotId}（${row.model} ${row.gpuCount}基）`}：サーバーの消費電力${row.itW / 1000} kW、PUE ${pueText(row.pueE4)}、電力単価は1 MWhあたり${amount(row.mwhPriceAssets)}。` +
     `月額のコロケーション費は${amount(row.colocationAssets)}、人件費・予備部品・保険料は${amount(row.otherAssets)}です。`,
-  overFeeTitle: "運営費が手数料を上回っています",
+  overFeeTitle: "運営実費が運営報酬を上回っています",
   overFee: (month, cost, fee, budgeted) =>
-    `${month}の運営費は計測電力ベースで${cost}ですが、それに充てる手数料は${fee}です。予算は${budgeted}です。` +
+    `${month}の運営実費は計測電力ベースで${cost}ですが、それに充てる運営報酬は${fee}です。予算は${budgeted}です。` +
     "不足分はGPU事業者が負担します。拠点への支払いができなくなると、賃料が止まるおそれがあります。",
 };
 

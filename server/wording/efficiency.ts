@@ -2,7 +2,7 @@ import { counted } from "../protocol/plural.ts";
 import type { Efficiency } from "../schemas/efficiency.ts";
 
 /** The one name under which efficiency is shown. */
-export const EFFICIENCY_NAME = { en: "Compute hours per MWh", ja: "MWhあたり演算時間" } as const;
+export const EFFICIENCY_NAME = { en: "Compute hours per MWh", ja: "電力効率（GPU時間/MWh）" } as const;
 
 const NOTES = {
   en: {
@@ -14,10 +14,10 @@ const NOTES = {
     joint: "; ",
   },
   ja: {
-    lots: (count: number, all: number) => `${all}ロット中${count}ロットが対象（他は演算稼働または電力量の記録なし）`,
+    lots: (count: number, all: number) => `${all}ロット中${count}ロットが対象（他は演算負荷または電力量の記録なし）`,
     noEnergy: (count: number) => `${count}基の電力量が未計測のため過大`,
-    noActivity: (count: number) => `${count}基の演算稼働が未計測のため過小`,
-    sealed: (count: number) => `非公開の${count}基は電力量の欠測が未確認`,
+    noActivity: (count: number) => `${count}基の演算負荷が未計測のため過小`,
+    sealed: (count: number) => `非公開の${count}基は、電力量に計測漏れがないか確認できません`,
     joint: "、",
   },
 };

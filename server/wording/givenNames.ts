@@ -4,7 +4,7 @@
 /** A name as a page shows it. Any name that the tools did not give stays as it is. */
 export function shownName(name: string, language: "en" | "ja"): string {
   if (language === "en") return name;
-  if (name === "Operating costs") return "運営費";
+  if (name === "Operating costs") return "運営報酬";
   return /^Loan on lot \d+$/.test(name) ? withJapaneseLoans(name) : name.replace(/^Lot (\d+)$/, "ロット$1");
 }
 

@@ -80,14 +80,15 @@ export const OBSTACLE_WORDS: Record<"en" | "ja", ObstacleWords> = {
     OptionTooLow: (found, needed) => `リース先は${found}でロットを購入できますが、${needed}以上が必要です。`,
     LeaseTooLong: (found, needed) => `リースは${found}まで続く可能性がありますが、認められるのは${needed}までです。`,
     UnpaidTooLong: (found, needed) => `リース先は請求を${found}未払いにできますが、認められるのは${needed}までです。`,
-    NotListed: () => "案件は掲載したロットに対してのみ引き出せますが、このロットは掲載されていません。",
+    NotListed: () => "このロットは案件の対象資産ではないため、資金を実行できません。",
     ListedLeaseEnded: (found) =>
       `ロットとともに掲載されたリース${found}は、終了、債務不履行、または中途終了となっています。`,
     ListedLeaseOwes: (found) =>
       `ロットとともに掲載されたリースには${found}の未払請求があります。先に支払いが必要です。`,
-    NotBonded: (found, needed) => `ロットの保証金は${found}ですが、${needed}が必要です。不足額を差し入れてください。`,
+    NotBonded: (found, needed) =>
+      `ロットの履行保証金は${found}ですが、${needed}が必要です。不足額を差し入れてください。`,
     StaleRate: () => "案件のトークンの為替レートは更新待ちです。価格フィードが更新されると引き出せます。",
-    OtherCountry: () => "ロットは案件またはリースが認めない国にあり、財務制限条項に違反します。",
+    OtherCountry: () => "ロットは案件またはリースが認めない国にあり、コベナンツに違反します。",
     NeverReported: () =>
       "ロットは一度も報告しておらず、まもなく評価額がゼロになります。エージェントを起動し、1時間分の報告をお待ちください。",
     ReportsFull: () =>
@@ -95,15 +96,15 @@ export const OBSTACLE_WORDS: Record<"en" | "ja", ObstacleWords> = {
     TooManyGpus: () =>
       "ロットのGPUが1,048,576基を超えているため、レポートに載ることはなく、まもなく評価額がゼロになります。GPUを小さいロットに分けて登録してください。",
     FewReporting: (found, needed) =>
-      `最新の報告にあるGPUは${found}基ですが、財務制限条項には${needed}基が必要です。エージェントを確認してください。`,
+      `最新の報告にあるGPUは${found}基ですが、コベナンツには${needed}基が必要です。エージェントを確認してください。`,
     CoverTooLow: (found, needed) =>
       `手数料控除後の年間賃料は${found}ですが、限度額まで引き出すにはDSCR条項により${needed}が必要です。賃料を上げるか、引き出し額を減らしてください。`,
     ValueTooLow: (found, needed) =>
-      `掛目適用後の評価額は${found}ですが、限度額まで引き出すにはLTV条項により${needed}が必要です。検証レベルを上げるか、引き出し額を減らしてください。`,
+      `掛目後の評価額は${found}ですが、限度額まで引き出すにはLTV条項により${needed}が必要です。検証レベルを上げるか、引き出し額を減らしてください。`,
     NotPaying: () => "案件は投資家への支払いをまだ開始していません。",
     SeniorsOwed: (found) => `シニアノートへの未返済額が${found}あります。`,
     ResidualOwed: (found) => `劣後持分への未返済額が${found}あります。`,
-    Sold: () => "ロットは案件の投資家に売却済みです。取り戻すには競売で購入してください。",
+    Sold: () => "ロットは案件の投資家に売却済みです。取り戻すにはオークションで購入してください。",
     HoursUnsettled: () => "計算市場に出ているロットの時間が、まだ精算されていません。",
     Leased: (found) => `ロットのリース${found}はまだ終了していません。`,
   },

@@ -66,12 +66,12 @@ const en = {
 
 const ja: typeof en = {
   draw: "想定する引き出し額",
-  deposit: "保証金（実質年率に算入）",
+  deposit: "履行保証金（実質年率に算入）",
   rate: "実質年率",
   cost: "総コスト",
   free: "担保を解除できる日",
   notFree: "リース期間内には解除不可",
-  date: "支払日",
+  date: "分配日",
   owed: "残債務",
   total: "合計",
   assumptions: "前提",
@@ -98,7 +98,7 @@ const ja: typeof en = {
   },
   noneBack: (rent) =>
     `案件は賃料の全額${rent}を受け取ります。手数料とシニアノートへの支払いの残りは劣後持分のものです。GPU事業者は劣後持分を保有していないため、電気代や人件費に充てる資金は戻りません。`,
-  feesBack: (rent, back) => `案件は賃料の全額${rent}を受け取ります。GPU事業者に戻るのは手数料の${back}だけです。`,
+  feesBack: (rent, back) => `案件は賃料の全額${rent}を受け取ります。GPU事業者に戻るのは運営報酬の${back}だけです。`,
   someBack: (rent, back, stake) =>
     `案件は賃料の全額${rent}を受け取ります。劣後持分を保有し続ければ、GPU事業者に${back}が戻ります。その額面のうちこのロットの分${stake}は調達額から差し引いています。`,
   unpaid: (day, pool, own) =>
@@ -119,7 +119,8 @@ const ja: typeof en = {
   assumed: (rent) => `リースで賃料が固定されていない月の収入は${rent}とします。`,
   fixed: (name, rate) => `${name}の利率は年${rate}です。`,
   floating: (name, rate) => `指標金利は直近の公表値のままとし、${name}の利率は年${rate}です。`,
-  covenants: "財務制限条項は元利金カバー率のみを判定します。保証金は全額返還されるものとし、税金とガス代は含みません。",
+  covenants:
+    "コベナンツはDSCR（元利金カバー率）のみを判定します。履行保証金は全額返還されるものとし、税金とガス代は含みません。",
 };
 
 export const PRICE_WORDS = { en, ja };

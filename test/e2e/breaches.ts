@@ -7,7 +7,7 @@ import { clipped } from "./visiting.ts";
 // The breach is added to the API's real answers, because the demo has none.
 
 const BREACH = { state: "CashTrap", breaches: [{ trigger: "Coverage", subjectId: "1", openedAt: "1790000000" }] };
-const TITLES = { "en-US": "Covenant broken: Telemetry coverage", "ja-JP": "財務制限条項違反：テレメトリ網羅率" };
+const TITLES = { "en-US": "Covenant broken: Telemetry coverage", "ja-JP": "コベナンツ違反：テレメトリ網羅率" };
 
 describe("a broken covenant", () => {
   it("has the same words for investors and on the operator's pages", async () => {

@@ -1,6 +1,6 @@
 /** Japanese terms for which brokers have other words. */
 export const RETIRED_JAPANESE =
-  /運用者|オペレーター|ファシリティ|賃借人|デバイス|クラス(?!タ)|デフォルト|コベナンツ|役職|支払い中の|自分の持分|与えられます/;
+  /運用者|オペレーター|ファシリティ|賃借人|デバイス|クラス(?!タ)|デフォルト|役職|支払い中の|自分の持分|与えられます/;
 
 const OLD = [
   RETIRED_JAPANESE,

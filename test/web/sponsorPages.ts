@@ -77,7 +77,7 @@ describe("portal: a sponsor's and a borrower's pages", () => {
 
   it("translate the names that the tools gave, and no others", () => {
     const names = ["Loan on lot 6", "Operating costs", "Loan on lot 6 and 7"];
-    expect(names.map((name) => shownName(name, "ja"))).to.deep.equal(["ロット6の融資", "運営費", names[2]]);
+    expect(names.map((name) => shownName(name, "ja"))).to.deep.equal(["ロット6の融資", "運営報酬", names[2]]);
     expect(names.map((name) => shownName(name, "en"))).to.deep.equal(names);
   });
 });

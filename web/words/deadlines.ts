@@ -26,7 +26,7 @@ export const deadlineWords = withLabels({
     lead: "誰がいつまでに対応すべきか、対応しないとどうなるかを示します。",
     upcoming: "日付順",
     none: "期限はありません",
-    noneHint: "請求、有効期限、支払日は、日付が決まり次第ここに表示されます。",
+    noneHint: "請求、有効期限、分配日は、日付が決まり次第ここに表示されます。",
     actBy: "対応期限",
     what: "内容",
     who: "担当",

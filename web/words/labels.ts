@@ -120,7 +120,7 @@ const labelWords = inBoth({
     transfer: "譲渡",
     unknown: "不明",
     until: "終了",
-    uptime: "可用率",
+    uptime: "稼働率",
     when: "日時",
     withdraw: "引出",
   },

@@ -106,7 +106,7 @@ export const shellWords = inBoth({
     reserves: "準備金の照合",
     waterfall: "分配の検証",
     access: "権限",
-    statements: "監査意見",
+    statements: "検証報告",
     skip: "本文へ移動",
     navigation: "ナビゲーション",
     openNavigation: "ナビゲーションを開閉",

@@ -31,7 +31,7 @@ export const walletWords = inBoth({
         "ウォレットのノードは、一度に検索できるブロック数が少なすぎます。ウォレットのネットワーク設定で別のノードを選んでください。",
     },
     chainId: (id: string) => `チェーンID：${id}`,
-    toPermission: "資格証明の取得方法",
+    toPermission: "保有資格の取得方法",
     needsChain: (name, id) => `閲覧はそのままできます。操作するには${name}（ID ${id}）に切り替えてください。`,
   },
 });

@@ -77,7 +77,7 @@ export async function findingsWithCosts(
   const checks: CostCheck[] = [];
   for (const lotId of [...lotIds].sort((a, b) => (a < b ? -1 : 1)))
     checks.push(await costCheckOf(context, invoices, lotId));
-  const remedy = { en: "give another opinion than unqualified", ja: "無限定以外の意見を選択してください" };
+  const remedy = { en: "give another opinion than unqualified", ja: "無限定以外の結論を選択してください" };
   if (opinion === "unqualified") for (const check of checks) demandSupported(context, check, remedy);
   const text = `${findings.trimEnd()}\n\n${costsText(invoices, checks, context.asset)}`;
   demand(text.length <= MAX_FINDINGS_LENGTH, "Findings_BadLength", {

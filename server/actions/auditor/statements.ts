@@ -31,36 +31,36 @@ const WORDS = {
   subject: { en: "Contract", ja: "対象" },
   fromHour: { en: "First hour", ja: "最初の時刻" },
   toHour: { en: "Last hour", ja: "最後の時刻" },
-  opinion: { en: "Opinion", ja: "意見" },
+  opinion: { en: "Opinion", ja: "結論" },
   unqualified: { en: "Unqualified", ja: "無限定" },
   qualified: { en: "Qualified", ja: "限定付き" },
-  adverse: { en: "Adverse", ja: "不適正" },
-  disclaimer: { en: "Disclaimer", ja: "意見不表明" },
+  adverse: { en: "Adverse", ja: "否定的" },
+  disclaimer: { en: "Disclaimer", ja: "結論不表明" },
   head: { en: "Last report", ja: "最後の報告" },
   uncheckedHead: {
     en: "Your node did not give the last hour's report, so its hash is the portal's and was not checked.",
     ja: "ノードから最後の時刻の報告を取得できなかったため、そのハッシュはポータルの値であり、確認されていません。",
   },
   findingsHash: { en: "Hash of the findings", ja: "所見のハッシュ" },
-  sign: { en: "Sign the statement", ja: "監査意見に署名" },
+  sign: { en: "Sign the statement", ja: "検証報告に署名" },
   send: { en: "Record it on the chain", ja: "チェーンに記録" },
   publish: { en: "Publish its text", ja: "所見を公開" },
   unpublished: {
     en: "The statement is recorded. Only its text still has to be published.",
-    ja: "監査意見は記録済みです。残るのは所見の公開だけです。",
+    ja: "検証報告は記録済みです。残るのは所見の公開だけです。",
   },
   badHours: {
     en: "The first hour must not be later than the last.",
     ja: "最初の時刻は、最後の時刻以前にしてください。",
   },
-  statement: { en: "Statement", ja: "監査意見" },
+  statement: { en: "Statement", ja: "検証報告" },
   state: { en: "State", ja: "状態" },
   standing: { en: "valid", ja: "有効" },
   withdrawn: { en: "withdrawn", ja: "撤回済み" },
   withdraw: { en: "Withdraw", ja: "撤回" },
   withdrawWarning: {
     en: "This cannot be undone. The same statement can never be recorded again.",
-    ja: "元に戻せません。同じ監査意見を再び記録することはできません。",
+    ja: "元に戻せません。同じ検証報告を再び記録することはできません。",
   },
 };
 
@@ -123,7 +123,7 @@ export async function planStatement(context: ActionContext, stating: Stating): P
         const why = error instanceof Error ? error.message : String(error);
         throw new Refusal("Findings_NotPublished", {
           en: `The statement was recorded in ${receipt!.hash}, but its text was not taken (${why}). Hand it in on the portal's page of statements, or with: rackbond auditor publish`,
-          ja: `監査意見は${receipt!.hash}で記録されましたが、所見は受理されませんでした（${why}）。所見をもう一度提出してください。`,
+          ja: `検証報告は${receipt!.hash}で記録されましたが、所見は受理されませんでした（${why}）。所見をもう一度提出してください。`,
         });
       });
       return undefined;
@@ -133,7 +133,7 @@ export async function planStatement(context: ActionContext, stating: Stating): P
   return {
     done: sentence(
       "You recorded your statement, and published its findings.",
-      "監査意見を記録し、所見を公開しました。",
+      "検証報告を記録し、所見を公開しました。",
     ),
     steps: [
       sign,
@@ -186,7 +186,7 @@ async function reportHashOf({ contracts: { telemetry } }: ActionContext, epoch: 
 export const withdrawStatement = defineAction({
   group: "auditor",
   name: "withdraw",
-  title: { en: "Withdraw a statement", ja: "監査意見を撤回" },
+  title: { en: "Withdraw a statement", ja: "検証報告を撤回" },
   about: "withdraw one of your statements; this cannot be undone",
   fields: { statement: textField(WORDS.statement, "hash of the statement", "hash") },
   api: "required",
@@ -196,13 +196,13 @@ export const withdrawStatement = defineAction({
     const statement = own.map(statementCall).find((one) => statementHash(domain, one) === hash.toLowerCase());
     demand(statement !== undefined, "Statement_Unknown", {
       en: `${account} has recorded no statement with this hash. List them with: rackbond auditor statements`,
-      ja: `${account}は、このハッシュの監査意見を記録していません。`,
+      ja: `${account}は、このハッシュの検証報告を記録していません。`,
     });
     const step = await stepOf(WORDS.withdraw, statements.withdraw.populateTransaction(statement, ZeroHash));
     const answer = await answerOrRefusal(statements.withdraw.staticCall(statement, ZeroHash, { from: account }));
     if (answer instanceof Refusal) throw auditorRefusal(answer, account);
     return {
-      done: sentence("You withdrew your statement.", "監査意見を撤回しました。"),
+      done: sentence("You withdrew your statement.", "検証報告を撤回しました。"),
       steps: [step],
       effects: [
         { label: WORDS.statement, after: hash },

@@ -47,7 +47,7 @@ export const PARTS = {
     "99",
   ),
   flexibility: part(
-    { en: "May be curtailed", ja: "出力抑制の上限" },
+    { en: "May be curtailed", ja: "需要抑制（下げDR）の上限" },
     "part of a day's GPU time that may be curtailed",
     0n,
     5_000n,
@@ -62,7 +62,7 @@ export const PARTS = {
   ),
   penalty: part(LABELS.penalty, "penalty, as a part of the price paid", 0n, 10_000n, "10"),
   target: part(
-    { en: "Target utilization", ja: "目標利用率" },
+    { en: "Target utilization", ja: "目標使用率" },
     "utilization toward which the price moves",
     1n,
     9_999n,

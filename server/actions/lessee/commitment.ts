@@ -101,7 +101,7 @@ const WORDS: Record<keyof Text, typeof ENGLISH> = {
   en: ENGLISH,
   ja: {
     opening: "開始時の支払額",
-    deposit: "敷金（開始時の支払額に含む）",
+    deposit: "リース保証金（開始時の支払額に含む）",
     stepped: (least, most) => `${least}〜${most}（段階あり）`,
     indexed: (least, most) => `${least}〜${most}（指数連動）`,
     hardware: "ハードウェア",

@@ -30,11 +30,11 @@ const WORDS = {
   }),
   lot: (lotId: bigint) => ({
     en: `Lot ${lotId} can break a covenant once the draws end, which holds back the equity's cash. `,
-    ja: `引出期間が終わると、ロット${lotId}が財務制限条項に抵触し、劣後への分配が留保されるおそれがあります。`,
+    ja: `引出期間が終わると、ロット${lotId}がコベナンツに抵触し、劣後への分配が留保されるおそれがあります。`,
   }),
   week: (lotId: bigint, found: string, needed: string) => ({
     en: `Over a recent week of midnights, ${found} of the GPUs of lot ${lotId} reported, and a covenant needs ${needed}. Once the draws end, that holds back the equity's cash until a week meets it. Keep the agents running, and wait if you can.`,
-    ja: `ロット${lotId}の最近7日間（毎日0時）の報告率は${found}で、財務制限条項は${needed}以上を求めています。引出期間が終わると、基準を満たすまで劣後への分配が留保されます。エージェントを動かし続け、可能であれば待ってください。`,
+    ja: `ロット${lotId}の最近7日間（毎日0時）の報告率は${found}で、コベナンツは${needed}以上を求めています。引出期間が終わると、基準を満たすまで劣後への分配が留保されます。エージェントを動かし続け、可能であれば待ってください。`,
   }),
   value: (found: string, needed: string) => ({
     en: `The collateral counts for ${found}, and the covenant on loan to value needs ${needed}. Once the draws end, that holds back the equity's cash. Check whether a price curve, a lessee's rating or an attestation is still to come, and wait for it if you can.`,
@@ -42,7 +42,7 @@ const WORDS = {
   }),
   unchecked: {
     en: "It could not be checked whether the covenants hold once the draws end. Look at the facility's covenants first.",
-    ja: "引出期間の終了後に財務制限条項を満たすかどうかを確認できませんでした。先に案件の財務制限条項を確認してください。",
+    ja: "引出期間の終了後にコベナンツを満たすかどうかを確認できませんでした。先に案件のコベナンツを確認してください。",
   },
 };
 

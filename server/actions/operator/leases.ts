@@ -39,10 +39,10 @@ const WORDS = {
   settle: { en: "Make the invoice", ja: "請求書を発行" },
   periods: { en: "Months invoiced", ja: "請求済みの月数" },
   declare: { en: "Declare a default", ja: "債務不履行を宣言" },
-  deposit: { en: "Deposit that pays the debts", ja: "債務に充当される敷金" },
+  deposit: { en: "Deposit that pays the debts", ja: "債務に充当されるリース保証金" },
   declareWarning: {
     en: "This ends the lease for good. Only a court can make the lessee pay more than its deposit and escrow.",
-    ja: "リースは終了し、元に戻せません。敷金と前払残高を超える額の回収には裁判が必要です。",
+    ja: "リースは終了し、元に戻せません。リース保証金と前払残高を超える額の回収には裁判が必要です。",
   },
   olderWarning: {
     en: "These contracts are from before version 0.3.0: a default frees the lessee from its firm months.",
@@ -57,14 +57,14 @@ const WORDS = {
   agree: { en: "Agree", ja: "同意" },
   hoursAYear: { en: "Hours a year", ja: "年間の時間数" },
   hoursAMonth: { en: "Hours a month", ja: "月間の時間数" },
-  agreeCurtailment: { en: "Agree to curtailment", ja: "出力抑制に同意" },
+  agreeCurtailment: { en: "Agree to curtailment", ja: "需要抑制（下げDR）に同意" },
   excusedHours: {
     en: `With the ${FREE_HOUR_COUNT} hours that every lease excuses`,
     ja: `すべてのリースで免除される${FREE_HOUR_COUNT}時間との合計`,
   },
   curtailmentWarning: {
     en: "You get no credit for these hours if the operator reports them as curtailed. They can never be lowered.",
-    ja: "GPU事業者が出力抑制として報告した場合、この時間分の減額はありません。時間数を後から減らすことはできません。",
+    ja: "GPU事業者が需要抑制として報告した場合、この時間分の減額はありません。時間数を後から減らすことはできません。",
   },
   agreeWarning: {
     en: "You can raise the hours later, but never lower them.",

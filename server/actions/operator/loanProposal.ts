@@ -120,7 +120,7 @@ export async function proposeLoan(
   });
   demand(limits.byCoverAssets > 0n, "Loan_TooSmall", {
     en: "The operating costs leave too little of the rent for a loan. If power or colocation costs you less than assumed, name your own prices.",
-    ja: "運営費を差し引くと、返済に充てる賃料が残りません。電力やコロケーションが想定より安い場合は、実際の単価を指定してください。",
+    ja: "運営実費を差し引くと、返済に充てる賃料が残りません。電力やコロケーションが想定より安い場合は、実際の単価を指定してください。",
   });
   const mostAssets = min(limits.byCoverAssets, limits.byValueAssets);
   const tokenAssets = 10n ** BigInt(unit.decimalCount);

@@ -4,7 +4,7 @@ import type { Text } from "../figures.ts";
 
 const NOT_EXCUSED = {
   en: "The lot's facility counts the GPUs that report at each midnight (UTC), and excuses no maintenance. Two dark midnights in a week give 71 %, and a rate below its reporting covenant traps its cash. Keep the hosts reporting at midnight.",
-  ja: "このロットの案件は、毎日0時（UTC）に報告のあるGPUを数え、メンテナンスも除外しません。1週間に2回報告がないと報告率は71%になり、財務制限条項の基準を下回ると資金が留保されます。0時にはホストの報告を止めないでください。",
+  ja: "このロットの案件は、毎日0時（UTC）に報告のあるGPUを数え、メンテナンスも除外しません。1週間に2回報告がないと報告率は71%になり、コベナンツの基準を下回ると資金が留保されます。0時にはホストの報告を止めないでください。",
 };
 
 /** A warning for maintenance of a lot whose facility has a reporting covenant, or is too old to tell. */

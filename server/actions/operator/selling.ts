@@ -22,7 +22,7 @@ function borrowerWarnings(borrower: string | null, operator: string): Text[] {
   return [
     {
       en: `This is a loan to ${borrower}. Your hardware secures that debt, and all rent that fees and senior tranches leave goes to that borrower's equity, not to you.`,
-      ja: `これは${borrower}へのローンです。あなたのハードウェアがその債務を担保し、手数料とシニアノートへの支払い後に残る賃料は、あなたではなく借り手の劣後持分に支払われます。`,
+      ja: `これは${borrower}へのローンです。ご自身のハードウェアがその債務を担保し、手数料とシニアノートへの支払い後に残る賃料は、ご自身ではなく借り手の劣後持分に支払われます。`,
     },
   ];
 }

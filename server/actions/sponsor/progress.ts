@@ -79,7 +79,7 @@ const ENDS = {
 
 const CREDENTIALS = {
   en: "Each investor needs a credential from a KYC provider.",
-  ja: "各投資家には、KYCプロバイダーが発行する資格証明が必要です。",
+  ja: "各投資家には、KYCプロバイダーが発行する保有資格が必要です。",
 };
 
 export async function progressOf(context: ActionContext, dossier: Dossier): Promise<Progress> {
@@ -311,7 +311,7 @@ async function borrowerTurn(
   const token = await contracts.facility(facility).classToken(classIndex);
   const line = {
     en: `Only the borrower ${operator} can subscribe to the equity. It needs a credential, like any holder.`,
-    ja: `劣後持分に申し込めるのは借り手${operator}だけです。他の保有者と同じく、資格証明が必要です。`,
+    ja: `劣後持分に申し込めるのは借り手${operator}だけです。他の保有者と同じく、保有資格が必要です。`,
   };
   const move: Move = {
     by: "operator",

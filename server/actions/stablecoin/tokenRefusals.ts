@@ -59,7 +59,7 @@ function feeTaken(symbol: string, percent: string): Refusal {
 }
 
 function nameOf({ deployment }: ChainView, account: string, caller: string): Text {
-  if (account === getAddress(caller)) return { en: `your account ${account}`, ja: `あなたのアカウント${account}` };
+  if (account === getAddress(caller)) return { en: `your account ${account}`, ja: `ご自身のアカウント${account}` };
   const [name] = namedAddresses(deployment.addresses).find(([, address]) => address === account) ?? [];
   if (name !== undefined) return { en: `the ${name} contract ${account}`, ja: `${name}コントラクト${account}` };
   const isFacility = deployment.facilities.some(({ address }) => address === account);

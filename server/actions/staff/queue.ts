@@ -137,7 +137,7 @@ async function admissionItems({ api, account }: ActionContext, apiUrl: string): 
       accounts: [account],
       state: "open",
       actByAt: null,
-      what: { en: "Answer a request for permission to hold shares.", ja: "持分の保有許可の申請に回答してください。" },
+      what: { en: "Answer a request for permission to hold shares.", ja: "持分の保有資格の申請に回答してください。" },
       details: [
         {
           en: `The applicant in ${countryName(country, "en")} writes: "${contact}"`,

@@ -3,7 +3,7 @@ import type { Deadline } from "../../schemas/deadlines.ts";
 import type { Text } from "../figures.ts";
 
 export const QUEUE_KINDS = {
-  admission: { en: "Admission", ja: "保有許可" },
+  admission: { en: "Admission", ja: "保有資格" },
   deal: { en: "Deal", ja: "案件" },
   rating: { en: "Rating", ja: "格付け" },
   curve: { en: "Curve", ja: "価値曲線" },

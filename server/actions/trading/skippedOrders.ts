@@ -21,7 +21,7 @@ const CAUSES = {
   },
   MakerNotAllowed: {
     en: "the maker has no valid credential, or its shares are frozen or locked up",
-    ja: "発注者の資格が無効、または持分が凍結中かロックアップ中",
+    ja: "発注者の保有資格が無効、または持分が凍結中かロックアップ中",
   },
   MakerBlocklisted: {
     en: "the token's issuer has blocklisted the maker",

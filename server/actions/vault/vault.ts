@@ -33,7 +33,7 @@ const WORDS = {
   }),
   residuals: {
     en: "This vault may hold equity, whose value has no upper bound. Others can gain at your cost by depositing just before money arrives, and its allocator can sell them too cheaply.",
-    ja: "このボールトは、価値に上限のない劣後持分を保有できます。入金の直前に預け入れた人がお客さまの負担で利益を得たり、アロケーターが不当に安く売却したりするおそれがあります。",
+    ja: "このボールトは、価値に上限のない劣後持分を保有できます。入金の直前に預け入れた人が利益を得てその分を負担させられたり、アロケーターが不当に安く売却したりするおそれがあります。",
   },
   redeem: { en: "Request redemption", ja: "償還を申請" },
   inWaiting: { en: "Your shares in the queue", ja: "申請中の口数" },
@@ -48,7 +48,7 @@ const WORDS = {
   },
   lowExit: {
     en: "The redemption price is far below the deposit price, so the batch waits a day for each per cent beyond the allowed discount. With a valid credential you can cancel until it is paid; if you do not, you get the low price.",
-    ja: "償還価格が預入価格を大きく下回るため、バッチは許容幅を超える差の1%につき1日待機します。有効な資格証明があれば、支払いまでは取り消せます。取り消さない場合は、低い価格で支払われます。",
+    ja: "償還価格が預入価格を大きく下回るため、バッチは許容幅を超える差の1%につき1日待機します。有効な保有資格があれば、支払いまでは取り消せます。取り消さない場合は、低い価格で支払われます。",
   },
   claim: { en: "Claim", ja: "受け取る" },
   claimable: { en: "Ready to claim", ja: "受取可能額" },

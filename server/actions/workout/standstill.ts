@@ -21,7 +21,7 @@ const WORDS = {
   older: { en: "Only a payment holds back a default there.", ja: "債務不履行を避けるには支払いが必要です。" },
   granted: {
     en: "Until then nobody can start early amortisation, enforcement or an auction, or declare a lessee's default. Running auctions keep their prices, and anyone can still buy. Interest, late fees, payment dates and cure periods go on, and the hardware loses value.",
-    ja: "期限までは、早期償還、担保権の実行、競売の開始、リース先の債務不履行の宣言ができません。進行中の競売は価格が止まりますが、購入はできます。利息、遅延損害金、支払日、治癒期間は進行し、ハードウェアの価値は下がります。",
+    ja: "期限までは、早期償還、担保権の実行、競売の開始、リース先の債務不履行の宣言ができません。進行中の競売は価格が止まりますが、購入はできます。利息、遅延損害金、分配日、治癒期間は進行し、ハードウェアの価値は下がります。",
   },
   doubt: {
     en: "Overdue rent stays in doubt until it is paid, the lease is in default or the lessee's rating is withdrawn. Meanwhile tranches that are not covered without it have no price, and a vault that holds one pays no redemption.",

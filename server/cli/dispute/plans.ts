@@ -24,7 +24,7 @@ const STAKE_NOTE = {
 };
 const FILE_NOTE = {
   en: "Only the file's hash is sent. Publish the file unchanged, and give it to the other side and the arbiter. So keep keys and sealed figures out of it.",
-  ja: "送信されるのはファイルのハッシュだけです。ファイルをそのまま公開し、相手方と裁定者に渡してください。鍵や封印された数値は含めないでください。",
+  ja: "送信されるのはファイルのハッシュだけです。ファイルをそのまま公開し、相手方と裁定者に渡してください。鍵や非公開の数値は含めないでください。",
 };
 
 export async function opening(
@@ -125,7 +125,7 @@ export async function claiming(context: ActionContext): Promise<Plan> {
 function repeatNote(disputeId: bigint): Text {
   return {
     en: `Dispute ${disputeId} is about the same hour. The lot's bond pays only once for a report.`,
-    ja: `異議${disputeId}も同じ時間が対象です。ロットの保証金からの支払いは報告ごとに1回だけです。`,
+    ja: `異議${disputeId}も同じ時間が対象です。ロットの履行保証金からの支払いは報告ごとに1回だけです。`,
   };
 }
 

@@ -168,7 +168,7 @@ function relettingWords(deal: Deal, { lot, reletting }: DealLease): Bilingual[] 
   return [
     {
       en: `After its lease and ${counted(emptyMonths, "empty month")}, ${name} sells ${use} of its hours for ${counted(months, "month")}, at a market price that is ${price} on ${deal.asOf ?? deal.startOn}.`,
-      ja: `${name}はリース終了の${emptyMonths}か月後から${months}か月間、利用率${use}で時間貸しされます。市場価格は${deal.asOf ?? deal.startOn}時点で${price}です。`,
+      ja: `${name}はリース終了の${emptyMonths}か月後から${months}か月間、使用率${use}で時間貸しされます。市場価格は${deal.asOf ?? deal.startOn}時点で${price}です。`,
     },
   ];
 }

@@ -31,7 +31,7 @@ export function payeeWarningsOf(deal: Deal, payees: readonly string[], operator:
   return [
     {
       en: `The fee for operating costs goes to ${payee}, and not to the operator ${operator}. That cannot be changed later, so make sure that this account pays for the power and the site.`,
-      ja: `運営費の手数料は、GPU事業者${operator}ではなく${payee}に支払われます。後から変更できないため、このアカウントが電力と施設の費用を支払うことを確認してください。`,
+      ja: `運営報酬は、GPU事業者${operator}ではなく${payee}に支払われます。後から変更できないため、このアカウントが電力と施設の費用を支払うことを確認してください。`,
     },
   ];
 }

@@ -26,7 +26,7 @@ export function earlyEndNotes(deal: Deal, raiseUntilAt = raiseEndOf(deal)) {
   return [
     {
       en: `The raise ends at ${until}, before the deal's start, so that the time to draw is over before the first invoice. Interest runs from then. The credit report leaves out these days.`,
-      ja: `最初の請求より前に引出期間が終わるよう、募集は案件の開始前の${until}に終了します。利息はその時点から発生し、この日数分は信用レポートに含まれていません。`,
+      ja: `最初の請求より前に引出期間が終わるよう、募集は案件の開始前の${until}に終了します。利息はその時点から発生し、この日数分は審査報告書に含まれていません。`,
     },
   ];
 }

@@ -35,7 +35,7 @@ export function dearPowerWords(deal: Deal, fromMonth: number): Bilingual {
   if (budgeted.length > 0)
     sentences.push({
       en: `The bills rise by ${billOf(budgeted)} a month. What the operating fee lacks comes out of the rent, before interest.`,
-      ja: `費用は月${billOf(budgeted)}増えます。運営手数料で足りない分は、利息に先立って賃料から支払います。`,
+      ja: `費用は月${billOf(budgeted)}増えます。運営報酬で足りない分は、利息に先立って賃料から支払います。`,
     });
   return { en: sentences.map(({ en }) => en).join(" "), ja: sentences.map(({ ja }) => ja).join("") };
 }

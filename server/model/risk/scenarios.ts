@@ -73,7 +73,7 @@ export function stressesOf(start: Start): Stress[] {
       title: { en: "Downturn", ja: "市況の悪化" },
       premise: {
         en: `In month ${early + 1} the market's rents and resale prices halve, and the largest lessee stops paying. A new lessee would pay ${deal.paths.reletRentBps / 200} % of the first rent.`,
-        ja: `${early + 1}か月目に市場の賃料と中古価格が半減し、最大のリース先が支払いを止めます。再リースの賃料は当初の${deal.paths.reletRentBps / 200}%です。`,
+        ja: `${early + 1}か月目に市場の賃料と中古価格が半減し、最大のリース先が支払いを止めます。新しいリース先の賃料は当初の${deal.paths.reletRentBps / 200}%です。`,
       },
       course: {
         ...calm,
@@ -119,7 +119,7 @@ function marketStressesOf(start: Start): Stress[] {
   const atUse = (bps: number) => ({
     premise: {
       en: `Hourly prices ${fall === 0 ? "stay level" : `fall by ${fall} % a year`}, and ${bps / 100} % of the hours are sold.`,
-      ja: `時間単価は${fall === 0 ? "横ばいで" : `年${fall}%下落し`}、利用率は${bps / 100}%です。`,
+      ja: `時間単価は${fall === 0 ? "横ばいで" : `年${fall}%下落し`}、使用率は${bps / 100}%です。`,
     },
     course: { ...leadCourse(start), use: () => bps / 10_000 },
   });
@@ -127,7 +127,7 @@ function marketStressesOf(start: Start): Stress[] {
     { name: "trend", title: { en: "Price trend", ja: "価格トレンド" }, ...atUse(operation.allocatedBps) },
     {
       name: "low-use",
-      title: { en: "Lower use", ja: "利用率の低下" },
+      title: { en: "Lower use", ja: "使用率の低下" },
       ...atUse(Math.round(operation.allocatedBps * LOW_USE)),
     },
   ];

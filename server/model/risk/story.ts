@@ -8,7 +8,7 @@ import type { Happening, Run } from "./run.ts";
 const SENTENCES: Record<Happening["kind"], (month: string, amount: string) => Bilingual> = {
   CashTrap: (month) => ({
     en: `A covenant fails in ${month}, and cash is trapped.`,
-    ja: `${month}に財務制限条項に抵触し、キャッシュトラップが始まります。`,
+    ja: `${month}にコベナンツに抵触し、資金留保が始まります。`,
   }),
   EarlyAmortisation: (month) => ({
     en: `Early amortisation begins in ${month}.`,

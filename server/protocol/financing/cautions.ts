@@ -86,7 +86,7 @@ export const CAUTION_WORDS: Record<
   },
   Callable: {
     en: "From the call date, the sponsor can buy the equity out. A staged breach or a lapsed rating lowers that price, and can take the equity's whole profit although all rent is paid. Unless you control the sponsor, judge the equity by its yield to worst.",
-    ja: "期限前償還の開始日以降、スポンサーは劣後持分を買い取れます。意図的な財務制限条項違反や格付けの失効でその価格は下がり、賃料が全額支払われても劣後持分の利益がすべて失われることがあります。スポンサーを支配していない場合は、最低利回りで判断してください。",
+    ja: "期限前償還の開始日以降、スポンサーは劣後持分を買い取れます。意図的なコベナンツ違反や格付けの失効でその価格は下がり、賃料が全額支払われても劣後持分の利益がすべて失われることがあります。スポンサーを支配していない場合は、最低利回りで判断してください。",
   },
   OlderContracts: {
     en: "This facility runs on older contracts, which have known errors and cannot be changed. Its sponsor, an operator or a lessee can use them to take collateral or cash that should repay the holders, for example by letting a pledged lot to a friend for nothing. Loans against its shares can be liquidated far below their value. A holder has to trust these parties.",
@@ -98,7 +98,7 @@ export const CAUTION_WORDS: Record<
   },
   NoOwner: {
     en: "This facility does not say who owns the hardware. Its lots go back to their operator once all principal is repaid. The operator can bring that about early, for example by breaking a covenant, and keep hardware that the equity paid for. That tranche is safe from this only if the operator holds it.",
-    ja: "この案件はハードウェアの所有者を定めていません。元本がすべて返済されると、ロットはGPU事業者に戻ります。GPU事業者は財務制限条項違反などでその時期を早め、劣後持分の資金で購入したハードウェアを手元に残すことができます。このリスクがないのは、GPU事業者自身が劣後持分を保有する場合だけです。",
+    ja: "この案件はハードウェアの所有者を定めていません。元本がすべて返済されると、ロットはGPU事業者に戻ります。GPU事業者はコベナンツ違反などでその時期を早め、劣後持分の資金で購入したハードウェアを手元に残すことができます。このリスクがないのは、GPU事業者自身が劣後持分を保有する場合だけです。",
   },
   NothingListed: {
     en: "This facility lists no lots and no leases. Its sponsor can choose the hardware after the subscribers have paid, and the lots can be let to anyone at any rent. Such a lease can be ended only by a sale in enforcement.",
@@ -114,6 +114,6 @@ export const CAUTION_WORDS: Record<
   },
   NoBonds: {
     en: "This facility can draw on a lot that has no bond. If the lot's boards are pledged twice, no bond makes up for a part of the loss.",
-    ja: "この案件は、保証金のないロットにも資金を実行できます。ロットのGPUが二重に担保提供されても、損失の一部を補填する保証金はありません。",
+    ja: "この案件は、履行保証金のないロットにも資金を実行できます。ロットのGPUが二重に担保提供されても、損失の一部を補填する履行保証金はありません。",
   },
 };

@@ -65,11 +65,11 @@ export function credentialDuties({
       stages: { critical: delistedAt },
       what: {
         en: "Get a credential from another provider, and present it.",
-        ja: "別の発行者から資格証明を取得し、提示してください。",
+        ja: "別の発行者から保有資格を取得し、提示してください。",
       },
       otherwise: {
         en: `Your provider ${credential.provider} was delisted at ${utc(delistedAt)}, so your credential does not count. You cannot subscribe, buy or receive shares, but can still sell and claim.`,
-        ja: `発行者${credential.provider}は${utc(delistedAt)}に登録を解除されたため、現在の資格証明は無効です。持分の申込、購入、受領はできません。売却と支払いの受け取りは可能です。`,
+        ja: `発行者${credential.provider}は${utc(delistedAt)}に登録を解除されたため、現在の保有資格は無効です。持分の申込、購入、受領はできません。売却と支払いの受け取りは可能です。`,
       },
       command: ["credential", "request", "--provider", blank("PROVIDER"), ...details, "--api", PORTAL],
       page: "start",
@@ -86,11 +86,11 @@ export function credentialDuties({
       what: isRenewalSigned
         ? {
             en: "Present the new credential that your provider has signed.",
-            ja: "発行者が署名した新しい資格証明を提示してください。",
+            ja: "発行者が署名した新しい保有資格を提示してください。",
           }
         : {
             en: "Get a new credential from your provider, and present it.",
-            ja: "発行者から新しい資格証明を取得し、提示してください。",
+            ja: "発行者から新しい保有資格を取得し、提示してください。",
           },
       otherwise: {
         en: `The present one is valid until ${utc(dueAt)}. Without it you cannot subscribe, buy or receive shares, but can still sell and claim.`,
@@ -116,11 +116,11 @@ export function credentialDuties({
       stages: { notice: Number(requestedAt), warning: Number(requestedAt) + days(7) },
       what: {
         en: "Sign or decline the requests for credentials.",
-        ja: "資格証明の申請に署名するか、却下してください。",
+        ja: "保有資格の申請に署名するか、却下してください。",
       },
       otherwise: {
         en: `Nobody can invest without a valid credential. The oldest request lapses at ${utc(dueAt)}.`,
-        ja: `有効な資格証明がなければ投資できません。最も古い申請は${utc(dueAt)}に失効します。`,
+        ja: `有効な保有資格がなければ投資できません。最も古い申請は${utc(dueAt)}に失効します。`,
       },
       command: ["credential", "list", "--api", PORTAL],
       page: "staff",

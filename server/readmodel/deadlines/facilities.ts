@@ -143,7 +143,7 @@ const paymentDate: Rule = ({ address, sponsor, dates, paymentCount }, name) => [
     parties: [sponsor],
     dueAt: Number(dateAt(dates, paymentCount)),
     stages: {},
-    what: { en: `Run the next payment date of ${name}.`, ja: `${name}の次の支払日を実行します。` },
+    what: { en: `Run the next payment date of ${name}.`, ja: `${name}の次の分配日を実行します。` },
     otherwise: {
       en: "The keeper does this. Holders are not paid until it is run.",
       ja: "通常はキーパーが実行します。実行されるまで保有者への支払いはありません。",
@@ -195,7 +195,7 @@ const cures: Rule = (deal, name, { lots }) => {
         what: trigger === "Coverage" && deal.newLotIds.includes(subjectId) ? unreported : what[trigger],
         otherwise: {
           en: `The covenant has been broken since ${utc(openedAt)}. From ${utc(dueAt)} anyone can start early amortisation, which cannot be undone.`,
-          ja: `${utc(openedAt)}から財務制限条項に抵触しています。${utc(dueAt)}以降は誰でも早期償還を開始でき、元には戻りません。`,
+          ja: `${utc(openedAt)}からコベナンツに抵触しています。${utc(dueAt)}以降は誰でも早期償還を開始でき、元には戻りません。`,
         },
         command: commands[trigger],
       },
@@ -347,7 +347,7 @@ const releases: Rule = ({ releasableLotIds, sponsor, periodStartAt }, name, { lo
       what: { en: `Release lot ${lotId} from ${name}.`, ja: `${name}のロット${lotId}の担保を解除してください。` },
       otherwise: {
         en: "The investors are repaid, and anyone can do this. Until then the lot's performance deposit stays locked, a new lease pays the facility, and the facility cannot close.",
-        ja: "投資家への返済は完了しており、誰でも解除できます。解除するまで保証金は拘束され、新しいリースの賃料は案件に支払われ、案件も終了できません。",
+        ja: "投資家への返済は完了しており、誰でも解除できます。解除するまで履行保証金は拘束され、新しいリースの賃料は案件に支払われ、案件も終了できません。",
       },
       command: ["operator", "release", "--lot", lotId],
       page: "operator",

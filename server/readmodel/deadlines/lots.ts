@@ -42,7 +42,7 @@ export function evidenceDuties(facts: Facts): Duty[] {
           }
         : {
             en: "Without it the lot falls to a lower evidence class, with a larger haircut.",
-            ja: "失効すると検証レベルが下がり、掛目が大きくなります。",
+            ja: "失効すると検証レベルが下がり、担保評価額が減ります。",
           };
     return [
       {
@@ -114,7 +114,7 @@ export function disputeDuties(facts: Facts): Duty[] {
         what: { en: `Answer ${name.en}.`, ja: `${name.ja}に回答してください。` },
         otherwise: {
           en: `Without an answer by ${utc(dueAt)}, the lot's performance deposit pays.`,
-          ja: `${utc(dueAt)}までに回答がなければ、ロットの保証金から支払われます。`,
+          ja: `${utc(dueAt)}までに回答がなければ、ロットの履行保証金から支払われます。`,
         },
         command: ["dispute", "answer", "--dispute", disputeId, "--evidence", blank("FILE")],
         page: "operator",

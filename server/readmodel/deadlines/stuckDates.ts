@@ -15,7 +15,7 @@ export function stuckDateDuties(facts: Facts): Duty[] {
       const page = `facilities/${deal.address}`;
       const cause = {
         en: `Its payment date of ${utc(dueAt)} waits for no rent, but fails. The token is probably paused or has blocklisted it, which values do not show.`,
-        ja: `${utc(dueAt)}の支払日は、賃料待ちではないのに実行できません。トークンの停止やブロックリスト登録が疑われますが、評価額には反映されません。`,
+        ja: `${utc(dueAt)}の分配日は、賃料待ちではないのに実行できません。トークンの停止やブロックリスト登録が疑われますが、評価額には反映されません。`,
       };
       const pause = officeDuty(facts, callOf(facts, "pauseBorrowing"), {
         ...shared,

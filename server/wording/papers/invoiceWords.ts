@@ -81,7 +81,7 @@ export const INVOICE_WORDS: Record<"en" | "ja", typeof ENGLISH> = {
     rent: "固定賃料",
     partRent: (hours, whole) => `固定賃料（${whole}時間のうち${hours}時間分）`,
     metered: (hours, rate) => `従量賃料：${hours} GPU時間 × ${rate}`,
-    slaCredit: (availability) => `サービス水準による減額（利用可能率${availability}）`,
+    slaCredit: (availability) => `サービス水準による減額（稼働率${availability}）`,
     bonus: "効率ボーナス",
     efficiencyCredit: "効率による減額",
     fee: "解約金",
@@ -95,7 +95,7 @@ export const INVOICE_WORDS: Record<"en" | "ja", typeof ENGLISH> = {
     figures: "対象期間の計測値",
     figureHeads: ["契約", "利用可能", "免責", "停止", "使用", "IT電力量", "施設電力量"],
     figuresLead:
-      "時間の単位はGPU時間です。免責は、合意済みのメンテナンス、出力抑制、オラクルが報告しなかった時間です。",
+      "時間の単位はGPU時間です。免責は、合意済みのメンテナンス、需要抑制、オラクルが報告しなかった時間です。",
     paying: "お支払い方法",
     payingLead:
       "代理人も支払えます。本書に記載のアドレスへトークンを直接送金しないでください。支払いとして扱われません。",

@@ -37,12 +37,12 @@ export const collateralWords = withLabels({
   },
   ja: {
     grace: (evidenceClass: number) => `最長14日間は検証レベル${evidenceClass}として評価`,
-    bonds: "GPU事業者の保証金",
+    bonds: "GPU事業者の履行保証金",
     bondsLead:
-      "ロットのGPUが二重に登録された場合、保証金が案件に支払われます。引き出しに保証金が必要なのは案件の条件に定めがある場合のみで、必要額が拘束されるのは引き出し以降です。",
-    bondPosted: "保証金",
+      "ロットのGPUが二重に登録された場合、履行保証金が案件に支払われます。引き出しに履行保証金が必要なのは案件の条件に定めがある場合のみで、必要額が拘束されるのは引き出し以降です。",
+    bondPosted: "履行保証金",
     bondLeaving: "引き出し予告中",
-    bondRequired: "保証金の必要額",
+    bondRequired: "履行保証金の必要額",
     bondMet: "充足",
     bondShort: "不足",
     cost: "取得原価",

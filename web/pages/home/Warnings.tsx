@@ -11,7 +11,7 @@ import { listingWords } from "../../parts/tranche/listingWords.ts";
 /** One line with all that speaks against a facility. Its page explains each point. */
 export function Warnings({ facility, pool }: { facility: Facility; pool?: FacilityPool | undefined }) {
   const words = useWords(homeWords);
-  const { mark, trigger, evidence } = useWords(dealWords);
+  const { mark, trigger } = useWords(dealWords);
   const titles = useWords(listingWords);
   const { language } = useLanguage();
   const { cautions, ruleCautions, dscrBps, relatedPartyBps } = facility;
@@ -28,7 +28,7 @@ export function Warnings({ facility, pool }: { facility: Facility; pool?: Facili
     ...[...plantingCautions(facility), ...cautions, ...ruleCautions, ...callCautions(facility)].map(
       ({ code }) => titles[code],
     ),
-    (evidenceClass === 0 || evidenceClass === 1) && words.weak(evidence[`c${evidenceClass}`]),
+    (evidenceClass === 0 || evidenceClass === 1) && words.weak[`c${evidenceClass}`],
     relatedPartyBps > 0 && words.related(percentText(relatedPartyBps, language, 1)),
     facility.state === "Raising" && (pool?.listingWarningCount ?? 0) > 0 && words.changed,
   ].filter(Boolean);

@@ -40,7 +40,7 @@ export const lesseeWords = inBoth({
     findFault: "RB-7-012のような請求書番号か、7のようなリース番号を入力してください。",
     find: "リースを開く",
     refundTitle: "返還金",
-    refundLead: "リースが終了して支払いが済むと、敷金と未使用の前払金をここで受け取れます。",
+    refundLead: "リースが終了して支払いが済むと、リース保証金と未使用の前払金をここで受け取れます。",
     collect: "受け取る",
   },
 });

@@ -193,7 +193,7 @@ export const loanWords = inBoth({
     incomeFirst: (amount) => `未受取の分配金${amount}を先に返済に充てます。`,
     paymentCount: (count) => `${count}回の返済`,
     repayIt: (most) => `（1回あたり最大${most}）で完済し、利息の合計は`,
-    ofInterest: (last, date) => `です。最終回は${date}の${last}です。返済は毎回お客さまが承認します。`,
+    ofInterest: (last, date) => `です。最終回は${date}の${last}です。返済は毎回ご自身で承認します。`,
     repaidNow: "これで完済になります。",
     notEnough: (date) =>
       `分配金をすべて返済に充てても、${date}までに清算の対象になります。借入額を減らすか、担保を追加してください。`,
@@ -218,12 +218,12 @@ export const loanWords = inBoth({
     gpus: (count, model = "GPU") => `${model}（${count}基）`,
     reporting: "報告あり",
     inUse: "使用率",
-    uptime: (count) => `可用率（${count}日間）`,
+    uptime: (count) => `稼働率（${count}日間）`,
     lastRent: "直近の分配の原資となった賃料",
     overdue: "延滞賃料",
     none: "なし",
     noneYet: "分配実績なし",
-    cover: "費用控除後の賃料÷シニア元利金",
+    cover: "DSCR（元利金カバー率）",
     largest: "今後の賃料に占める最大リース先の割合",
     checkPayout: "直近の分配を検証",
 

@@ -40,7 +40,7 @@ export const staffWords = inBoth({
     lead: "運営の各役割が対応すべき事項を、期限の早い順に表示します。署名の前に、それぞれの判断の影響を確認できます。",
     connect: "担当のウォレットを接続するか、Safeを指定してください",
     public: "期限の一覧は誰でも閲覧できます。",
-    signIn: "保有許可と案件の申請は非公開です。表示するにはサインインしてください。",
+    signIn: "保有資格と案件の申請は非公開です。表示するにはサインインしてください。",
     stale: "以下は、最後に取得できた一覧です。",
     own: "担当分",
     others: "他の役割の担当",
@@ -54,7 +54,7 @@ export const staffWords = inBoth({
     claim: "申立ての内容",
     answer: "GPU事業者の回答",
     reported: (some: number, all: number, allocated: string, active: string) =>
-      `その時間の報告は、GPU ${all}基中${some}基、割当${allocated}、演算稼働${active}です。`,
+      `その時間の報告は、GPU ${all}基中${some}基、割当${allocated}、演算負荷${active}です。`,
     toHour: "署名付きの時間を検証",
     askForFile: "当事者からファイルを受け取り、ここで照合してください。チェーンにあるのはハッシュだけです：",
     matches: "このファイルはチェーン上のハッシュと一致します。",

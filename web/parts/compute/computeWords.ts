@@ -129,7 +129,7 @@ export const computeWords = withLabels({
     sampleKey: "サンプルの鍵を使う（ログイン不可）",
     rented: "ホストを確保しました。接続方法はこちら：",
 
-    measured: "実測稼働率（出力抑制は停止扱い、7日 / 28日）",
+    measured: "実測稼働率（需要抑制は停止扱い、7日 / 28日）",
     overHours: (count: string) => `計測${count}時間`,
     silent: "計測値の報告なし",
     allowsSilent: "計測値を報告していないロットも含める",

@@ -82,8 +82,8 @@ export const agentWords = withLabels({
     wallMetric: "メトリック名",
     wallMetricHint: "累積エネルギー（ジュール）。名前が_wattsで終わる場合は電力（ワット）",
     isPrivate: "オラクルがこのマシンまたはプライベートネットワークにある",
-    seal: "計測値を封印し、ホストの負荷を非公開にする",
-    sealHint: (file: string) => `ホストの${file}に閲覧鍵が必要です。下の「封印」で作成できます。`,
+    seal: "計測値を暗号化し、ホストの負荷を非公開にする",
+    sealHint: (file: string) => `ホストの${file}に閲覧鍵が必要です。下の「非公開設定」で作成できます。`,
     environment: "環境ファイル",
     unitTitle: "サービス",
     unitLead:

@@ -174,7 +174,7 @@ export const proofWords = withLabels({
       `${facility}の${day}の分配に充てられたロット${lotId}の収入${rent}のうち、最後の1時間です。`,
     payout: "分配を検証",
     allocated: "使用時間",
-    smActive: "演算稼働",
+    smActive: "演算負荷",
     engineActive: "エンジン稼働（SMは未計測）",
     energy: "電力量",
     curtailed: "電力制限",

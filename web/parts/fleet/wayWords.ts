@@ -65,7 +65,7 @@ export const wayWords = inBoth({
       upload: "2 · アップロード",
       register: "3 · 登録",
       attest: "4 · 証明",
-      bond: "5 · 保証金",
+      bond: "5 · 履行保証金",
       reading: "6 · 最初の計測値",
     },
     states: {
@@ -101,7 +101,8 @@ export const wayWords = inBoth({
     attestLead: "監査人が一覧と実機を照合します。計測値が有効になるのは、その後です。",
     attestDemo: "デモでは、監査人が数秒以内に自動で証明します。",
     auditorLink: "監査人に送るリンク",
-    attested: (evidenceClass: string) => `監査人がロットを証明しました。検証レベルは4段階中の${evidenceClass}です。`,
+    attested: (evidenceClass: string) =>
+      `監査人がロットの実在を確認しました。検証レベルは4段階中の${evidenceClass}です。`,
     readingLead:
       "ロットが証明されたら、下のファイルを使って各ホストでエージェントを起動します。ファイルは全ホスト共通です。計測値は毎正時の約1分後に届きます。",
     readingDemo: "模擬ホストにエージェントは不要です。毎正時に報告します。",

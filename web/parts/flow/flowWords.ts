@@ -37,9 +37,9 @@ export const flowWords = withLabels({
   },
   ja: {
     title: "賃料から分配まで",
-    beforeSum: (name, date) => `${name}の${date}期日の支払総額は`,
+    beforeSum: (name, date) => `${name}の支払総額（${date}分）は`,
     afterSum: () => "です。帯を選ぶと内訳を確認できます。",
-    earned: "期日までの賃料が対象で、入金は数日後になることがあります。",
+    earned: "分配日までの賃料が対象で、入金は数日後になることがあります。",
     notYet: "分配はまだ行われていません",
     notYetHint: "最初の分配日の後、各ロットの賃料が各トランシェに届くまでを図で表示します。",
     nothing: "この分配日には入金も支払義務もありませんでした。",

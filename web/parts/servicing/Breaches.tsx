@@ -8,7 +8,7 @@ import { dealWords } from "../../words/deal.ts";
 
 const breachWords = inBoth({
   en: { title: (trigger: string) => `Covenant broken: ${trigger}`, since: "since", lot: "Lot" },
-  ja: { title: (trigger: string) => `財務制限条項違反：${trigger}`, since: "発生日時：", lot: "ロット" },
+  ja: { title: (trigger: string) => `コベナンツ違反：${trigger}`, since: "発生日時：", lot: "ロット" },
 });
 
 /** The open breaches of a facility, for its investors and its operators alike. Outside its own page, it is named. */

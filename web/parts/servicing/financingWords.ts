@@ -132,7 +132,7 @@ export const financingWords = withLabels({
     noFacilities: "現在このロットを受け付けられる案件はありません",
     noFacilitiesHint:
       "案件は、投資家への支払い開始までロットを受け付けます。ロットを掲載している案件は、それ以外を受け付けません。",
-    toServicing: "次回の支払いと財務制限条項",
+    toServicing: "次回の支払いとコベナンツ",
     toFacility: "案件の条件",
     limit: "このロットの限度額",
     limitNote: (share: string, cost: string) => `取得原価${cost}の${share}`,
@@ -148,19 +148,19 @@ export const financingWords = withLabels({
     loanSignIn: "融資の条件を見るには、ロットのGPU事業者としてサインインしてください",
     noLease: "融資には固定賃料のリースが必要です。見積もりは、中途解約のない36か月のリースを仮定します。",
     toLease: "ロットをリースする",
-    changeTerms: "借入額、期間、利率、運営費を変更する",
+    changeTerms: "借入額、期間、利率、運営実費を変更する",
     saveDeal: "案件ファイルを保存",
     toApplication: (id) => `申請${id}を進める`,
     applyHint: (day) =>
       `発行者の承認後、このページで目論見書に署名します。その後、投資家が${day}まで申し込みます。担保権は引き出し時に設定されます。`,
-    paysDeposit: (amount) => `申し込み時に、ロットの保証金として${amount}を預けます。`,
-    needsCredential: "承認後に必要となる資格証明を取得してください。",
+    paysDeposit: (amount) => `申し込み時に、ロットの履行保証金として${amount}を預けます。`,
+    needsCredential: "承認後に必要となる保有資格を取得してください。",
     application: (id) => `申請${id}の詳細`,
     declined: (id, reason) => `申請${id}は却下されました：${reason}`,
     waitsForIssuer:
       "申し込みを受け付けました。目論見書には承認時に作成される案件を記載するため、発行者の承認後にこのページで署名してください。",
     lacksDeposit:
-      "申し込みを受け付けました。保証金の入金はまだ確認できていません。反映まで少し時間がかかることがあります。",
+      "申し込みを受け付けました。履行保証金の入金はまだ確認できていません。反映まで少し時間がかかることがあります。",
     approved: (until) =>
       `融資が承認され、案件が作成されました。募集には目論見書への署名と劣後持分の払込みが必要です。期限は${until}です。`,
     finish: "申込の完了",
@@ -178,8 +178,8 @@ export const financingWords = withLabels({
     withdrawn: "借り手による取り下げ",
     ownTitle: "借入状況",
     waiting: "受け取れる額",
-    waitingNote: (fee) => `うち${fee}は運営費です`,
-    feeLead: (name) => `運営費など、${name}からあなたに支払われる額です。`,
+    waitingNote: (fee) => `うち${fee}は運営報酬です`,
+    feeLead: (name) => `運営報酬など、${name}から受け取れる額です。`,
     lienNote: "賃料が期日どおりに支払われた場合。解除はこのページで行います",
     othersTitle: "他者の案件に担保提供する",
     othersLead:
@@ -187,7 +187,7 @@ export const financingWords = withLabels({
     priceTitle: "この資金調達のコスト",
     priceDraw: "より少ない引き出し額で試算",
     priceRent: "固定賃料がない月の想定月額賃料",
-    priceDates: (unit: string) => `支払日ごとの賃料の使途（${unit}）`,
+    priceDates: (unit: string) => `分配日ごとの賃料の使途（${unit}）`,
     offerStep: "GPU事業者がロットを申し出る",
     offerHint: (evidenceClass: string) =>
       `案件には検証レベル${evidenceClass}が必要です。最初の引き出しまでは申し出を取り下げられます。`,
@@ -214,7 +214,7 @@ export const financingWords = withLabels({
     sold: (amount: string) => `このロットは${amount}で売却済みです。`,
     auctionStep: "投資家がロットを売却する",
     auctionHint:
-      "ロットは掲載されたリースが終了し、シニアトランシェが完済された後に競売され、あなたも入札できます。募集が不成立の場合は返還されます。",
+      "ロットは掲載されたリースが終了し、シニアトランシェが完済された後にオークションにかけられ、ご自身も入札できます。募集が不成立の場合は返還されます。",
     sponsorTitle: "スポンサーを務める案件",
     sponsorLead: "募集を終了し、申し出のあったロットで引き出し、引出期間を終了します。",
     escrowOf: (left: string, drawn: string) => `残り${left}、引き出し済み${drawn}`,

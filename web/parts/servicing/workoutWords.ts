@@ -21,9 +21,9 @@ export const workoutWords = withLabels({
   },
   ja: {
     title: "スタンドスティルと早期終了",
-    auctions: "GPUの競売",
+    auctions: "GPUのオークション",
     auctionsLead: "分配は予定どおりには行われません。ロットの売却代金を、順位に従って各トランシェの償還に充てます。",
-    noAuction: "実施中の競売はありません",
+    noAuction: "実施中のオークションはありません",
     book: "簿価",
     price: "現在価格",
     floor: "下限価格",

@@ -109,7 +109,7 @@ export const buyWords = inBoth({
     reviewSale: "売却内容を確認",
     reviewSubscription: "申込内容を確認",
     connect: "ウォレットの接続へ",
-    getPermission: "投資資格の申請へ",
+    getPermission: "保有資格の申請へ",
     order: "指値注文",
     atMost: (money: string) => `経過利息により最大${money}となります。`,
     aboutPrice: "単価について",

@@ -30,7 +30,7 @@ export const listingWords = inBoth({
     NothingListed: "掲載なし",
     NoReserve: "積立済みの準備金なし",
     NoLtvCovenant: "LTV条項なし",
-    NoBonds: "保証金の要件なし",
+    NoBonds: "履行保証金の要件なし",
     title: "掲載されたロットとリース",
     warnings: (count) => `（注意${count}件）`,
     lead: "案件の資金は、これらのロットに対してのみ引き出せます。掲載されたリースは、ロットの売却後も、その条件で保有者を拘束します。この一覧は変更できません。",

@@ -74,7 +74,7 @@ export const duplicatesWords = withLabels({
     proveTitle: "二重登録の証明",
     atFault: (lot: string) => `ロット${lot}（複製）`,
     itsOperator: "そのGPU事業者",
-    taken: "保証金からの没収額",
+    taken: "履行保証金からの没収額",
     toInjured: "担保権者へ",
     toTreasury: "トレジャリーへ",
     bountyToTreasury: "報奨金（トレジャリーへ）",
@@ -82,7 +82,7 @@ export const duplicatesWords = withLabels({
     bountyToOther: "報奨金（証明で指定されたアカウントへ）",
     final: "元に戻せません。凍結されたロットは証拠を失い、その計測値は集計されなくなります。",
     freeze: "証明を送信してロットを凍結",
-    slash: "保証金を没収",
+    slash: "履行保証金を没収",
     unreadable: "一方のロットのGPUの一覧が公開されていません。ページを再読み込みしてください。",
     refusals: {
       Registry_Unattested:

@@ -56,7 +56,7 @@ export const papersWords = withLabels({
       income: "区分別の収入：賃料、GPU時間の販売、電力プログラム。",
       payments: "各分配日の再計算と、各項目の計算式。",
       sample: "抽出したGPU時間と、ご自身のノードで検証できる証明ファイル。",
-      statements: "監査意見とその所見。",
+      statements: "検証報告とその所見。",
     },
   },
 });

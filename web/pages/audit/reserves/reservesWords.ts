@@ -108,11 +108,11 @@ export const reservesWords = withLabels({
     },
     about: {
       facility: "案件",
-      leases: "敷金と賃料",
+      leases: "リース保証金と賃料",
       markets: "貸し出されていない資金",
       vault: "現金と償還金",
       compute: "前払金と入札",
-      bonds: "保証金と補償",
+      bonds: "履行保証金と補償",
       disputes: "双方の供託金",
     },
     part: {
@@ -122,7 +122,7 @@ export const reservesWords = withLabels({
       trapped: "留保資金",
       payees: "スポンサーと費用受取人の引き出し可能額",
       holders: "保有者の受取可能額",
-      deposits: "リース先の敷金",
+      deposits: "リース保証金",
       prepaid: "前払賃料",
       uncollected: "受取人が未回収の資金",
       lendable: "借り入れられていない貸し手の資金",

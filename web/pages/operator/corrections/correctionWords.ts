@@ -51,6 +51,6 @@ export const correctionWords = inBoth({
     pledged: "貸し手がこのロットの取得原価に基づいて資金を出しているため、訂正も除却もできません。",
     leased: "リース中のため、リースが終了するまで訂正も除却もできません。",
     retire: "ロットを除却",
-    unbond: "保証金を取り戻す",
+    unbond: "履行保証金を取り戻す",
   },
 });

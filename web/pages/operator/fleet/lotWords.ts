@@ -81,7 +81,7 @@ export const lotWords = withLabels({
     Planned: (count) => `導入予定${count}基`,
     uncounted: (count) => `未証明のロット${count}件は合計に含みません。`,
     notCounted: "合計に含まず",
-    scope: "賃料は今月分、可用率と電力効率（MWhあたり演算時間）は30日間の値です",
+    scope: "賃料は今月分、稼働率と電力効率（GPU時間/MWh）は30日間の値です",
     steps: { registered: "登録", attested: "証明", reporting: "報告", leased: "リース", financed: "資金調達" },
     states: { met: "完了", next: "次の手順", later: "未着手", fault: "要対応" },
     rent: (unit) => `賃料（${unit}）`,
@@ -121,7 +121,7 @@ export const lotWords = withLabels({
       "確定済みの最新の1日（通常は24〜49時間前に終了）を返します。該当する日がないロットでは失敗します。不明な数値は、−1（上限の判定を通過します）または型の最大値（下限の判定を通過します）になります。",
     hours: "1時間ごとの使用率と電力",
     comparison: "同じモデルの他のロットとの比較",
-    places: "ホスト・拠点・保証金",
+    places: "ホスト・拠点・履行保証金",
     changes: "GPUの交換、ロットの訂正・除却",
   },
 });
