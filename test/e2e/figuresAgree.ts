@@ -244,7 +244,7 @@ describe("a deal with skipped hours, curtailment, a new lot, a loan and a deposi
       return Math.round((1000 * unpaidAssets) / owedAssets) / 10;
     };
     const largest = /Loss if the largest lessee defaults today\s+−([\d.]+)%/;
-    const overview = await shown(paths.deal, /Loss if all lessees default today\s*−/);
+    const overview = await shown(paths.deal, /Loss if all default, and GPU prices halve\s*−/);
     const collateral = await shown(`${paths.deal}#/collateral`, /What do I lose if it stops\?\s*−/);
     const lending = await shown(paths.market, /defaults today\s*−/);
     await page.goto("/portfolio");
@@ -257,7 +257,7 @@ describe("a deal with skipped hours, curtailment, a new lot, a loan and a deposi
     });
     const supplying = await run(holder, "invest supply --class RB1A --amount 1 --dry-run");
     agree(lossIn("Downturn"), {
-      overview: numberIn(overview, /Loss if all lessees default today\s+−([\d.]+)%/),
+      overview: numberIn(overview, /Loss if all default, and GPU prices halve\s+−([\d.]+)%/),
       collateral: numberIn(collateral, /It is −([\d.]+)% if all default/),
       command: numberIn(supplying, /these shares would lose ([\d.]+) ?%/),
     });

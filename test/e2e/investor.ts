@@ -336,7 +336,9 @@ describe("investor's story", function () {
 
   it("is warned before a deposit with the downturn of the facility's page, and with what depositors would lose", async () => {
     await page.goto(`/facilities/${place().address}`);
-    const [, loss] = /Loss if all lessees default today\s+−([\d.]+)%/.exec(await shown("of what you are owed"))!;
+    const [, loss] = /Loss if all default, and GPU prices halve\s+−([\d.]+)%/.exec(
+      await shown("of what you are owed"),
+    )!;
     await page.goto(`/markets/${place().markets[0]!.id}?tab=lend`);
     await field("You lend").fill("300");
     const { dialog } = await open("Review deposit");

@@ -14,6 +14,7 @@ import { convertedAssets, rateRayOf } from "../../protocol/currencies.ts";
 import { FACILITY_STATES } from "../../protocol/deal.ts";
 import type { PublicDeployment } from "../../protocol/deployment.ts";
 import { BPS, DAY_SEC, WAD } from "../../protocol/units.ts";
+import { DOWNTURN } from "../../wording/lossWords.ts";
 import { chainTimeAt, type ActionContext } from "../action.ts";
 import { effectText, figureText, percent, type Text } from "../figures.ts";
 import type { MarketLoss } from "./lendersLoss.ts";
@@ -44,8 +45,8 @@ const WORDS = {
     ja: `この案件の次のリースには、格付けのある独立したリース先がいません：${leaseIds.join(", ")}。持分の価値はハードウェアだけに依存するため、賃料がすべて支払われていても、証拠の失効や価格指数の下落で貸付が清算されることがあります。`,
   }),
   downturn: ({ trancheBps }: MarketLoss) => ({
-    en: `If all lessees defaulted today and the GPUs sold for ${BID} of their depreciated cost, ${SALE_DAY_COUNT} days after enforcement, these shares would lose ${lossText(trancheBps)}.`,
-    ja: `すべてのリース先が本日債務不履行になり、担保権実行の${SALE_DAY_COUNT}日後にGPUを減価償却後の価額の${BID}で売却した場合、この持分の損失率は${lossText(trancheBps)}です。`,
+    en: `If ${DOWNTURN.en}, these shares would lose ${lossText(trancheBps)}. That assumes that all rent stops today, and that the GPUs sell for ${BID} of their depreciated cost, ${SALE_DAY_COUNT} days after enforcement.`,
+    ja: `${DOWNTURN.ja}した場合、この持分の損失率は${lossText(trancheBps)}です。本日すべての賃料が止まり、担保権実行の${SALE_DAY_COUNT}日後にGPUを減価償却後の価額の${BID}で売却する想定です。`,
   }),
   depositors: ({ depositsBps, atLimitBps }: MarketLoss) => ({
     en: `Depositors would lose ${lossText(depositsBps)} with today's loans, and ${lossText(atLimitBps)} of a loan at the limit.`,

@@ -239,7 +239,7 @@ describe("the yield and the loss that a preview names", () => {
     })(
       "are those of the downturn in its warning",
       {},
-      /shares would lose 80\.0 %\. Depositors would lose 16\.4 % .* 65\.2 % of a loan/,
+      /all default, and GPU prices halve, these shares would lose 80\.0 %\. .* Depositors would lose 16\.4 % .* 65\.2 % of a loan/,
     );
   });
 

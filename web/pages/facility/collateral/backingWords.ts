@@ -1,5 +1,6 @@
 import type { LeaseAhead } from "../../../../server/model/backing.ts";
 import { counted, plural } from "../../../../server/protocol/plural.ts";
+import { DOWNTURN } from "../../../../server/wording/lossWords.ts";
 import { inBoth } from "../../../language.tsx";
 
 type Way = LeaseAhead["way"]["kind"];
@@ -53,7 +54,7 @@ export const backingWords = inBoth({
     ofPrice: "of today’s price",
     ifDefault: "If the largest lessee defaults today.",
     ifNoRent: "If no more rent is paid.",
-    ifDownturn: (loss: string) => `It is ${loss} if all default and GPU prices halve.`,
+    ifDownturn: (loss: string) => `It is ${loss} if ${DOWNTURN.en}.`,
     canLose: "Lower GPU prices can still bring a loss.",
     ifLeaving: (loss: string) => `If the lessee leaves early, it is ${loss} of what is then owed.`,
     equityLoses: "Equity loses everything.",
@@ -114,7 +115,7 @@ export const backingWords = inBoth({
     onShares: (count: string) => `On your\n${counted(count, "share")}`,
     onExample: (amount: string) => `On a holding\nof ${amount}`,
     stops: {
-      Leaving: "The largest lessee leaves",
+      Leaving: "The largest lessee leaves early",
       Default: "The largest lessee defaults",
       Downturn: "All default, and GPU prices halve",
     },
@@ -214,7 +215,7 @@ export const backingWords = inBoth({
     ofPrice: "現在の価格に対して",
     ifDefault: "最大リース先が本日不履行となった場合です。",
     ifNoRent: "今後賃料が支払われない場合です。",
-    ifDownturn: (loss) => `全社が不履行でGPU価格が半減すると${loss}です。`,
+    ifDownturn: (loss) => `${DOWNTURN.ja}した場合は${loss}です。`,
     canLose: "GPUの価格次第で損失が生じます。",
     ifLeaving: (loss) => `中途解約の場合は、その時点の債権額に対して${loss}です。`,
     equityLoses: "劣後は全額を失います。",
@@ -271,7 +272,7 @@ export const backingWords = inBoth({
     stops: {
       Leaving: "最大リース先が中途解約",
       Default: "最大リース先が不履行",
-      Downturn: "全社が不履行、GPU価格が半減",
+      Downturn: DOWNTURN.ja,
     },
     noMoreRent: "今後の賃料なし",
     atExit: (day) => `最初の解約可能日（${day}）`,

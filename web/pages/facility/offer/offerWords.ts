@@ -1,6 +1,7 @@
 import { SALE_SEC } from "../../../../server/model/premises.ts";
 import { counted } from "../../../../server/protocol/plural.ts";
 import { DAY_SEC } from "../../../../server/protocol/units.ts";
+import { DOWNTURN } from "../../../../server/wording/lossWords.ts";
 import { inBoth } from "../../../language.tsx";
 
 const DAYS = SALE_SEC / DAY_SEC;
@@ -14,9 +15,9 @@ export const offerWords = inBoth({
     scenarios: {
       Strong: "If all rent is paid, and GPUs sell well",
       Base: "If all rent is paid",
-      Leaving: "If the largest lessee leaves at its first exit",
+      Leaving: "If the largest lessee leaves early",
       Default: "If the largest lessee defaults today",
-      Downturn: "If all lessees default today",
+      Downturn: `If ${DOWNTURN.en}`,
     },
     sale: (part: string) => `GPUs sell at ${part} of depreciated cost`,
     option: (part: string) => `GPUs sell by option, or at ${part} of depreciated cost`,
@@ -84,9 +85,9 @@ export const offerWords = inBoth({
     scenarios: {
       Strong: "賃料を全額回収し、GPUが高値で売れた場合",
       Base: "賃料を全額回収した場合",
-      Leaving: "最大リース先が最短で解約した場合",
+      Leaving: "最大リース先が中途解約した場合",
       Default: "最大リース先が本日不履行となった場合",
-      Downturn: "全リース先が本日不履行なら",
+      Downturn: `${DOWNTURN.ja}した場合`,
     },
     sale: (part) => `減価償却後の価額の${part}で売却`,
     option: (part) => `購入選択権の価格か減価償却後の価額の${part}で売却`,
