@@ -138,7 +138,7 @@ describe("investor's story", function () {
     expect(text).to.match(/Demo Sponsor\s*\(self-declared\)\s+0x\w{4}…\w{4}/);
     await page.getByRole("tab", { name: "Collateral" }).click();
     await page.getByText("Value of a share, and its history").click();
-    await shown("Without accrued interest");
+    await shown("Per share, without accrued interest");
   });
 
   it("reads on the Collateral tab what stands behind its shares, for how long, and what it can lose", async () => {

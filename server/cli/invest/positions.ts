@@ -59,7 +59,7 @@ async function positions(context: ChainContext, account: string): Promise<VerbRe
       `Account ${account} has ${money(cashAssets, asset)} in its wallet.`,
       ...section(
         "Tranches",
-        ["tranche", "shares", "worth", "to claim", "valued"],
+        ["tranche", "shares", "worth", "to claim", "valued at"],
         classes.map((one) => [
           one.symbol,
           number(one.shares, one.assetDecimalCount),
@@ -75,7 +75,7 @@ async function positions(context: ChainContext, account: string): Promise<VerbRe
       ),
       ...section(
         "Lending markets",
-        ["market", "lent", "collateral", "debt", "limit", "health", "to claim"],
+        ["market", "lent", "pledged shares", "debt", "debt limit", "health", "to claim"],
         markets.map((one) => [
           one.symbol,
           cash(one.lentAssets, one),

@@ -128,7 +128,7 @@ function resultOf(hours: readonly PricedHour[], site: Site, advice: readonly Adv
 function linesOf({ hours, knownHourCount, advised, hindsight }: ReturnType<typeof resultOf>): string[] {
   const dollars = (usd: number | null) => usd?.toFixed(2) ?? "";
   const table = tableLines(
-    ["hour", "idle MW", "advice", "expected $", "earned $", "hindsight", "earned $"],
+    ["hour", "idle MW", "advice", "expected $", "earned $", "hindsight", "hindsight $"],
     hours.map((one) => [
       one.hour,
       one.idleMW.toFixed(3),

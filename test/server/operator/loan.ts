@@ -379,7 +379,11 @@ describe("operator borrow", function () {
       expect(await run(`invest listing --facility ${facility} ${api}`))
         .to.contain(warning)
         .and.contain("rent: Committed to 2027-01-02, though it runs to 2029-01-02.");
-      expect(await run(`invest facilities ${api}`)).to.contain(warning);
+      expect(await run(`invest facilities ${api}`))
+        .to.contain(warning)
+        .and.match(
+          /quote +shares offered +price, % of principal left +yield at that price .*\n.* subscription .* 100\.00 % /,
+        );
       expect(await next(), "the prospectus").to.contain(warning);
       await next(); // the residual class
       // The fee for operating costs is no cost of the loan in the preview of the pledge either.
