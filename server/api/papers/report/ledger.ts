@@ -227,7 +227,7 @@ function owedTable({ report, facility, money, arrearsParts, equityIndex, tranche
     const part = arrearsParts.find((one) => one.kind === kind && one.subjectIndex === classIndex);
     return part === undefined ? pale("None") : bad(amount(part.assets));
   };
-  const rows = facility.classes.map(({ classIndex, name, lossAssets, recoveredAssets }): Row => {
+  const rows = facility.classes.map(({ classIndex, symbol, lossAssets, recoveredAssets }): Row => {
     const steps = money.waterfalls.flatMap(({ lines }) =>
       lines.filter((line) => line.kind === "Interest" && line.subjectIndex === classIndex),
     );
@@ -238,7 +238,7 @@ function owedTable({ report, facility, money, arrearsParts, equityIndex, tranche
     ];
     return {
       cells: [
-        [bold(tranche(classIndex)), pale(` ${shortened(name)}`)],
+        [bold(tranche(classIndex)), pale(` ${shortened(symbol)}`)],
         ...(classIndex === equityIndex ? ["–", "–", "–"] : dues),
         lossAssets === "0" ? pale("None") : bad(amount(lossAssets)),
         recoveredAssets === "0" ? pale("None") : amount(recoveredAssets),

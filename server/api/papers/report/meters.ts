@@ -193,7 +193,8 @@ export function writeBudget(sheet: Sheet, { report, amount, coins }: Paper): voi
     lines.map((line) => {
       const grouped = line.value.replace(/^\d{4,}(?=\.\d+$|$)/, countText);
       const text = "assets" in line ? amount(line.assets as string) : `${grouped} ${line.unit}`.trim();
-      return [line.item, line.item === "Alert" && comparison?.isOverFee ? bad(text) : text];
+      if (line.item === "Alert") return ["Cost is above the fee", comparison?.isOverFee ? bad("yes") : "no"];
+      return [line.item, text];
     }),
   );
   const rowCount = Math.max(...columns.map(({ length }) => length));
