@@ -118,6 +118,7 @@ export function leasesAhead(
         endAt: rent.endAt,
         way,
         committedUntilAt: rent.untilAt,
+        hopedAssets: rent.hopedAssets,
         boundCount: boundCount - lease.settledCount,
         laterCount: lease.endCount - boundCount,
         boundAssets: rent.committedAssets + (rent.hopedAssets ?? 0n) - way.cutAssets,

@@ -1,11 +1,11 @@
 import type { Lease } from "../schemas/leases.ts";
-import type { ExitFormatter } from "../wording/earlyExit.ts";
+import { describeSaving, type ExitFormatter } from "../wording/earlyExit.ts";
 import { boundLease, committedRent } from "./committedRent.ts";
 
 // A lease's term in words that tell the committed rent from the rent that is only hoped for.
 
 export function committedText(lease: Lease, nowAt: bigint, format: ExitFormatter): { en: string; ja: string } {
-  const { endAt, untilAt, exit, purchase } = committedRent(boundLease(lease), nowAt);
+  const { endAt, untilAt, exit, purchase, hopedAssets } = committedRent(boundLease(lease), nowAt);
   const end = format.day(endAt);
   if (endAt <= nowAt) return { en: `Ended on ${end}.`, ja: `${end}に終了しました。` };
   if (untilAt === null)
@@ -14,9 +14,10 @@ export function committedText(lease: Lease, nowAt: bigint, format: ExitFormatter
       ja: `${end}まで。従量の賃料は確定していません。`,
     };
   const until = format.day(untilAt);
+  const saving = describeSaving(hopedAssets, (assets) => format.money(assets));
   const text =
     untilAt === endAt
-      ? { en: `Committed to its end, ${end}.`, ja: `終了日の${end}まで賃料は確定しています。` }
+      ? { en: `Committed to its end, ${end}${saving.en}.`, ja: `終了日の${end}まで賃料は確定しています${saving.ja}。` }
       : {
           en: `Committed to ${until}, though it runs to ${end}.`,
           ja: `契約は${end}までですが、賃料の確定は${until}までです。`,

@@ -8,6 +8,18 @@ export interface ExitFormatter {
   day(at: bigint | string): string;
 }
 
+/**
+ * Qualifies a statement that a lessee owes all its remaining rent. The exit fee leaves out a month that has begun, so
+ * even a fee of the whole rent lets it save up to `hopedAssets` of its `CommittedRent`. Empty if it can save nothing.
+ */
+export function describeSaving(hopedAssets: bigint | null, money: (assets: bigint) => string) {
+  if (!hopedAssets) return { en: "", ja: "" };
+  return {
+    en: `, except for at most ${money(hopedAssets)}, which a well-timed notice saves`,
+    ja: `（解約の時期によっては最大${money(hopedAssets)}減ります）`,
+  };
+}
+
 /** The sentence begins in lower case, so that it can follow a label. */
 export function earlyExitClause(exit: EarlyExit, format: ExitFormatter) {
   const { lotId, leaseCount } = exit;

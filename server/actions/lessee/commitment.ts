@@ -79,7 +79,7 @@ const ENGLISH = {
   stepped: (least: string, most: string) => `${least} to ${most}, in steps`,
   indexed: (least: string, most: string) => `${least} to ${most}, by the index`,
   hardware: "Hardware",
-  total: "Total commitment",
+  total: "Rent for the whole term",
   bonus: "Efficiency bonus on top, at most",
   earliest: "With the earliest notice",
   outage: "Rent for a month of total outage",

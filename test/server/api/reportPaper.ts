@@ -4,7 +4,10 @@ import { expect } from "chai";
 
 import { reportPdf } from "../../../server/api/papers/report/reportPdf.ts";
 import { reportCsv, sectionsOf } from "../../../server/api/reportTable.ts";
+import { boundLease, committedRent } from "../../../server/model/committedRent.ts";
+import { committedText } from "../../../server/model/committedWords.ts";
 import type { ReportFacts } from "../../../server/readmodel/facility/reportFacts.ts";
+import type { Lease } from "../../../server/schemas/leases.ts";
 import type { MonthlyReport } from "../../../server/schemas/reports.ts";
 import { needs } from "../../needs.ts";
 import { ADDRESS, facility } from "./sample.ts";
@@ -103,6 +106,44 @@ describe("a monthly report on paper", () => {
       .and.not.contain("no covenant is in breach");
   });
 
+  it("explains a limit on the loan to value that is above 100%", async () => {
+    const { end } = sampleReportFacts(facility);
+    const covenants = { ...facility.covenants, maxLtvBps: 12_000 };
+    const words = await wordsOf({}, { end: { ...end, facility: { ...end.facility, covenants } } });
+    expect(words).to.contain("at most 120% value is after haircuts");
+  });
+
+  it("names a tranche by its kind and symbol", async () => {
+    expect(await wordsOf({}))
+      .to.match(/Equity \w+R /)
+      .and.not.contain("Residual");
+  });
+
+  // The earliest notice ends on the first day of a month, or within one.
+  for (const minPeriodCount of [12, 0])
+    it(`excepts the same rent as the pages from a lease that is committed to its end, firm for ${minPeriodCount}`, async () => {
+      const [nowAt, rent] = [BigInt(sampleReport.untilAt), "744000000"];
+      const exit = { minPeriodCount, noticeSec: 10 * 86_400, terminationFeeAssets: rent, purchaseAssets: "0" };
+      const lease = {
+        ...{ leaseId: "1", lotId: "1", lessee: ADDRESS, pricing: "TakeOrPay", baseRentAssets: rent },
+        ...{ startAt: String(nowAt), periodCount: 36, endCount: 36, settledCount: 0, endAt: null, purchaser: null },
+        exit: { ...exit, renewalPeriodCount: 0, renewalRentBps: 0 },
+      } as Lease;
+      const terms = [{ leaseId: "1", lotId: "1", ...committedRent(boundLease(lease), nowAt) }];
+      const [end, lots] = [
+        { ...sampleReportFacts(facility).end, terms },
+        [{ lotId: "1", gpuCount: 8, modelName: "H100", country: "FI" }] as never,
+      ];
+      const words = await wordsOf({}, { end, lots, leases: [lease] });
+      // An hour of a month of 31 days costs 1.00, and the fee leaves out the other 743.
+      const exception = "except for at most 743.00, which a well-timed notice saves";
+      const format = { money: (assets: bigint) => `${assets / 1_000_000n}.00`, day: String };
+      expect(committedText(lease, nowAt, format).en).to.contain(exception);
+      expect(words)
+        .to.contain(`all its remaining rent as a fee, ${exception}`)
+        .and.contain("743.00 of fixed rent is only hoped");
+    });
+
   it("rounds the operating costs so that they add up", async () => {
     const [part, counts] = ["1006000", { itEnergyWh: "0", facilityEnergyWh: "0", pueE4: null }];
     const side = { ...counts, powerAssets: part, costAssets: "4024000" };
@@ -121,6 +162,7 @@ describe("a monthly report on paper", () => {
     const centsOf = (item: string) => Math.round(100 * Number(new RegExp(`${item} ([\\d.]+)`).exec(words)![1]));
     const parts = ["Power, metered", "power, at budget", "Colocation, at budget", "and insurance"].map(centsOf);
     expect(parts.reduce((one, other) => one + other)).to.equal(402);
+    expect(words).to.contain("Cost is above the fee no").and.not.contain("Alert");
     expect(["with metered power", "Fee earned", "less metered cost"].map(centsOf)).to.deep.equal([402, 500, 98]);
   });
 

@@ -84,7 +84,7 @@ describe("rackbond lessee", () => {
     const out = await done(s.bob, SIGNING!);
     for (const line of [
       "Hardware: 8 × NVIDIA H100 80GB HBM3, United States",
-      "Total commitment: 19,200,000.00 MOCK",
+      "Rent for the whole term: 19,200,000.00 MOCK",
       "With the earliest notice: 3,300,000.00 MOCK; ends 2026-03-01 00:00 UTC",
       "Rent for a month of total outage: 1,200,000.00 MOCK of 1,600,000.00 MOCK",
       "unpaid 40 days after its issue",

@@ -27,7 +27,7 @@ describe("the limits of what stands behind a facility's shares", () => {
   });
 
   it("names a lessee's cheap way out before a dear one, and leaves out a lease that pays the facility nothing", () => {
-    const wayOf = (terminationFeeAssets: string, purchaseAssets: string, changes: object = {}) => {
+    const aheadOf = (terminationFeeAssets: string, purchaseAssets: string, changes: object = {}) => {
       const exit = { minPeriodCount: 1, noticeSec: 0, renewalPeriodCount: 0, renewalRentBps: 0 };
       const lease = {
         state: "Running",
@@ -44,8 +44,10 @@ describe("the limits of what stands behind a facility's shares", () => {
         exit: { ...exit, terminationFeeAssets, purchaseAssets },
       };
       const pledges = { facility: { asset: "usd" }, value: { asOfAt: "0" } };
-      return leasesAhead(pledges as never, [{ lease }] as never, () => null)[0]?.way.kind;
+      return leasesAhead(pledges as never, [{ lease }] as never, () => null)[0];
     };
+    const wayOf = (...given: Parameters<typeof aheadOf>) => aheadOf(...given)?.way.kind;
+    expect(aheadOf("100", "0")!.hopedAssets, "a begun month costs no fee").to.equal(100n);
     expect([wayOf("0", "0"), wayOf("99", "0"), wayOf("100", "0")]).to.deep.equal(["free", "fee", "whole"]);
     expect([wayOf("100", "199"), wayOf("100", "200")]).to.deep.equal(["purchase", "whole"]);
     for (const changes of [{ state: "Defaulted" }, { asset: "yen" }])

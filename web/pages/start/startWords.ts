@@ -103,7 +103,8 @@ export const startWords = inBoth({
         "Your application shows how the risk manager and the issuer approve, and the GPUs are registered and leased.",
       publish: "It is made from your deal. The investors then subscribe.",
       draw: "End the raise, pay the operator for the GPUs, and close the availability period.",
-      offer: "It shows the hardware and your total commitment. The operator opens the lease once you have signed.",
+      offer:
+        "It shows the hardware and the rent for the whole term. The operator opens the lease once you have signed.",
       invoice: "A simulated lessee pays its rent to Rackbond One. Save one of its invoices as a PDF.",
       prepay: "Open your lease by its number. Its escrow pays each invoice as it is issued.",
       pay: "Your first rent is invoiced after a month. To get an invoice at once, give notice on your lease.",

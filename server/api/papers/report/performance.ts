@@ -2,7 +2,8 @@ import { sum } from "../../../protocol/bigints.ts";
 import { reserveMonthsOf } from "../../../protocol/cover.ts";
 import { PAYING_STATES } from "../../../protocol/deal.ts";
 import { counted } from "../../../protocol/plural.ts";
-import { DAY_SEC } from "../../../protocol/units.ts";
+import { BPS, DAY_SEC } from "../../../protocol/units.ts";
+import { describeSaving } from "../../../wording/earlyExit.ts";
 import { ACCENT, RULE } from "../../../wording/papers/pdfRows.ts";
 import { coverLimitText, coverText, percentExactText, percentUpText } from "../../../wording/ratios.ts";
 import { decimalText } from "../../../wording/shownAmounts.ts";
@@ -84,7 +85,10 @@ export function writeCovenants(sheet: Sheet, paper: Paper): void {
         "Ltv",
         prices ? [`Debt with interest ÷ collateral of ${amount(prices.exitAssets)}`, age] : "No value is known",
         prices && ltvBps !== null && percentUpText(ltvBps),
-        maxLtvBps > 0 && `at most ${percentExactText(maxLtvBps)}`,
+        maxLtvBps > 0 && [
+          `at most ${percentExactText(maxLtvBps)}`,
+          maxLtvBps > BPS && below("value is after haircuts"),
+        ],
         (percent) => `Value can fall by ${percent}`,
       ),
       row(
@@ -183,20 +187,20 @@ function exitTexts({ end, amount, lessee }: Paper): Text[] {
   const stopAt = ({ exit, purchase, endAt }: (typeof fixed)[number]) => purchase?.at ?? exit?.at ?? endAt;
   const [first] = fixed.toSorted((a, b) => Number(stopAt(a) - stopAt(b)));
   if (first === undefined) return [bold("No rent is committed."), use];
-  const { leaseId, exit, purchase, endAt } = first;
+  const { leaseId, exit, purchase, endAt, untilAt, hopedAssets } = first;
   const date = dateText(stopAt(first));
   const committed = `In all, ${amount(sum(fixed.map((one) => one.committedAssets)))} is committed, and ${amount(sum(fixed.map((one) => one.hopedAssets!)))} of fixed rent is only hoped for.`;
   if (stopAt(first) === endAt)
     return [bold(`First end of a lease: ${date}.`), `${lessee(leaseId)} cannot leave before.`, committed, use];
   const isFree = purchase === null && exit!.feeAssets === 0n;
-  const isWhole = purchase === null && exit!.feeAssets >= exit!.cutAssets;
   const how = purchase
     ? `can then buy its lot for ${amount(purchase.assets)}`
     : isFree
       ? "can then leave without a fee"
-      : `would then owe ${isWhole ? "all its remaining rent" : amount(exit!.feeAssets)} as a fee`;
-  const begun = isWhole && first.hopedAssets! > 0n && "The fee leaves out the rest of a month that has begun.";
-  return [(isFree ? bad : bold)(`First lease exit: ${date}.`), `${lessee(leaseId)} ${how}.`, begun, committed, use];
+      : untilAt === endAt
+        ? `would then owe all its remaining rent as a fee${describeSaving(hopedAssets, amount).en}`
+        : `would then owe ${amount(exit!.feeAssets)} as a fee`;
+  return [(isFree ? bad : bold)(`First lease exit: ${date}.`), `${lessee(leaseId)} ${how}.`, committed, use];
 }
 
 export function writeChecks(sheet: Sheet, { report, dates, coins }: Paper, portalUrl: string): void {

@@ -2,6 +2,7 @@ import type { CSSProperties, ReactNode } from "react";
 import { commitmentOf, sumThrough, type BackingLot } from "../../../../server/model/backing.ts";
 import { BPS } from "../../../../server/protocol/units.ts";
 import { roundedParts } from "../../../../server/wording/shownAmounts.ts";
+import { describeSaving } from "../../../../server/wording/earlyExit.ts";
 import { Split, Vital } from "../../../components/Vital.tsx";
 import { offerWords } from "../offer/offerWords.ts";
 import { lossText, trancheName } from "../../../parts/tranche/trancheTexts.ts";
@@ -113,6 +114,7 @@ export function Committed({ facts, of, debtName, leases, cover, outcomes }: Show
     .map((one) => BigInt(one.interestDueAssets ?? 0) + BigInt(one.principalDueAssets ?? 0));
   const isScheduled = next !== undefined && facts.facility.state !== "Enforcement";
   const part = partBps === null || untilAt === null ? words.forLargest : words.forPart(percent(partBps));
+  const saving = describeSaving(largest?.hopedAssets ?? null, short)[facts.language];
   const isRestByUse = partBps !== null && leases.every(({ committedUntilAt: at }) => at === null || at === untilAt);
   return (
     <Answer
@@ -133,7 +135,7 @@ export function Committed({ facts, of, debtName, leases, cover, outcomes }: Show
       {largest &&
         untilAt !== null &&
         stressed(
-          words.way(largest.way.kind, month(largest.way.at), short(largest.way.assets)),
+          words.way(largest.way.kind, month(largest.way.at), short(largest.way.assets), saving),
           month(largest.way.at),
         )}{" "}
       {untilAt !== null &&

@@ -9,6 +9,7 @@ import {
 import { PREMISES, SALE_SEC } from "../../../../server/model/premises.ts";
 import { max } from "../../../../server/protocol/bigints.ts";
 import { BPS, DAY_SEC } from "../../../../server/protocol/units.ts";
+import { describeSaving } from "../../../../server/wording/earlyExit.ts";
 import { useProfile } from "../../../api/profiles.ts";
 import { Glyph } from "../../../components/Glyph.tsx";
 import { Grid } from "../../../components/Grid.tsx";
@@ -221,6 +222,7 @@ function LeaseBar({ facts, cover, leases, ahead }: Shown & { ahead: LeaseAhead }
   const name = useProfile(lease.lessee)?.name ?? shortHex(lease.lessee);
   const allAssets = knownSum(leases.map((one) => one.monthlyAssets));
   const isFixed = committedUntilAt !== null;
+  const saving = describeSaving(ahead.hopedAssets, short)[facts.language];
   const [exitX, endX] = [placeOf(cover, way.at), placeOf(cover, endAt)];
   const parts = [
     {
@@ -232,7 +234,13 @@ function LeaseBar({ facts, cover, leases, ahead }: Shown & { ahead: LeaseAhead }
       width: endX - exitX,
       tone: isFixed && (way.kind === "whole" || way.kind === "purchase") ? "fee" : "free",
       text: isFixed
-        ? words.bar(way.kind === "none" ? "whole" : way.kind, laterCount, short(way.cutAssets), short(way.assets))
+        ? words.bar(
+            way.kind === "none" ? "whole" : way.kind,
+            laterCount,
+            short(way.cutAssets),
+            short(way.assets),
+            saving,
+          )
         : words.mayIdle,
     },
   ].filter(({ width }) => width > 0);

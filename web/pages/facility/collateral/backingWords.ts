@@ -33,10 +33,10 @@ export const backingWords = inBoth({
     notCommitted: "Not at all",
     forPart: (part: string) => `for ${part} of the rent`,
     forLargest: "for the largest lease",
-    way: (kind: Way, month: string, price: string) =>
+    way: (kind: Way, month: string, price: string, saving: string) =>
       ({
         none: "Its lessee cannot leave before then.",
-        whole: `Its lessee may leave from ${month}, but then owes all the remaining rent.`,
+        whole: `Its lessee may leave from ${month}, but then owes all the remaining rent${saving}.`,
         fee: `Its lessee may then leave for a fee of ${price}, which is less than the rent.`,
         free: "Its lessee may then leave without a fee.",
         purchase: `Its lessee may then buy the lot for ${price}.`,
@@ -95,9 +95,9 @@ export const backingWords = inBoth({
     bound: (count: number, amount?: string) => `No exit: ${counted(count, "rent")}${amount ? `, ${amount}` : ""}`,
     noMinimum: "By use, no minimum",
     mayIdle: "May leave, or stay and use nothing. No rent is committed.",
-    bar: (kind: Exclude<Way, "none">, count: number, rent: string, price: string) =>
+    bar: (kind: Exclude<Way, "none">, count: number, rent: string, price: string, saving: string) =>
       ({
-        whole: `May leave, but then owes all the remaining rent as a fee: up to ${counted(count, "rent")}, ${price}`,
+        whole: `May leave, but then owes all the remaining rent as a fee (up to ${counted(count, "rent")}, ${price})${saving}`,
         fee: `May leave for a fee of ${price}, instead of ${counted(count, "rent")}, ${rent}`,
         free: `Optional: may leave without a fee. Not committed: ${counted(count, "rent")}, ${rent}`,
         purchase: `May buy the lot for ${price}, instead of ${counted(count, "rent")}, ${rent}`,
@@ -194,10 +194,10 @@ export const backingWords = inBoth({
     notCommitted: "確定なし",
     forPart: (part) => `月額賃料の${part}`,
     forLargest: "最大のリース",
-    way: (kind, month, price) =>
+    way: (kind, month, price, saving) =>
       ({
         none: "それまで中途解約はできません。",
-        whole: `${month}から解約できますが、残りの賃料の全額を支払う必要があります。`,
+        whole: `${month}から解約できますが、残りの賃料の全額を支払う必要があります${saving}。`,
         fee: `以後は、賃料より少ない解約金${price}で解約できます。`,
         free: "以後は解約金なしで解約できます。",
         purchase: `以後、リース先はロットを${price}で購入できます。`,
@@ -253,9 +253,9 @@ export const backingWords = inBoth({
     bound: (count, amount) => `解約不可：${count}回分${amount ? `、${amount}` : ""}`,
     noMinimum: "従量制・最低額なし",
     mayIdle: "解約も利用の停止も可能です。確定した賃料はありません。",
-    bar: (kind, count, rent, price) =>
+    bar: (kind, count, rent, price, saving) =>
       ({
-        whole: `解約できますが、残りの賃料の全額が解約金となります（最大${count}回分、${price}）`,
+        whole: `解約できますが、残りの賃料の全額（最大${count}回分、${price}）が解約金となります${saving}`,
         fee: `賃料${count}回分（${rent}）に代えて、解約金${price}で解約できます`,
         free: `解約金なしで解約できます。賃料${count}回分（${rent}）は未確定です`,
         purchase: `賃料${count}回分（${rent}）に代えて、ロットを${price}で購入できます`,
