@@ -23,6 +23,22 @@ export async function proveFromMap(page: Page, facility: string): Promise<void> 
   await shown(page, "GPU 2 of lot 1,");
   await page.locator("[data-tone=good]").waitFor(SHOWN);
   await settled(page);
+  // A lot of which no report is due is no failure, and the form has the only button for a proof.
+  await page.locator("#gpus [tabindex][data-kind=early]").first().waitFor(SHOWN);
+  expect(await cells(page, "early").count(), "links to a proof").to.equal(0);
+  expect(
+    await page
+      .locator("#gpus")
+      .getByRole("link", { name: /^Prove/ })
+      .count(),
+  ).to.equal(0);
+  // The same lots are failures if the server says that their readings were due.
+  await page.route(/\/v1\/last-hour/, async (route) => {
+    const hour = (await (await route.fetch()).json()) as LastHour;
+    await route.fulfill({ json: { ...hour, lots: hour.lots.map((lot) => ({ ...lot, newGpuCount: undefined })) } });
+  });
+  await page.reload();
+  await cells(page, "absent").first().waitFor(SHOWN);
   // The demo may have grown beyond a cell for each GPU.
   if ((await page.locator(".gpu-tiles").count()) > 0) await cells(page, "absent").first().click();
   await cells(page, "absent").first().click();

@@ -2,7 +2,7 @@ import { expect } from "chai";
 import type { DeviceLeafJson } from "../../server/protocol/telemetry/proof.ts";
 import { FLAG_SEALED, FLAG_SM_UNKNOWN } from "../../server/protocol/telemetry/reading.ts";
 import type { LotUse } from "../../server/schemas/lastHour.ts";
-import { isOverdue, leavesIn, lotCell, measuresOf, proofHref, traysOf } from "../../web/gpus/cells.ts";
+import { hasSilentGpus, isOverdue, leavesIn, lotCell, measuresOf, proofHref, traysOf } from "../../web/gpus/cells.ts";
 
 const LOT: LotUse = {
   lotId: "7",
@@ -68,6 +68,19 @@ describe("the cells of the map of GPUs", () => {
   it("do not look better because GPUs are silent", () => {
     expect(lotCell(LOT)).to.include({ kind: "absent", useBps: 5000, activityBps: 2500, perMWh: 625 });
     expect(measuresOf({ ...LOT, reportingCount: 0 })).to.deep.equal({});
+  });
+
+  it("are no failure while no report names their lot, but are one once a reading is due", () => {
+    const silent = { ...LOT, reportingCount: 0 };
+    const kindsOf = (lot: LotUse) => [
+      ...new Set([lotCell(lot), ...traysOf(lot, undefined).flat()].map(({ kind }) => kind)),
+    ];
+    for (const doubt of [null, "Unattested"] as const) {
+      expect(kindsOf({ ...silent, doubt, newGpuCount: 4 })).to.deep.equal(["early"]);
+      expect(kindsOf({ ...silent, doubt })).to.deep.equal(["absent"]);
+    }
+    expect(kindsOf({ ...silent, doubt: "Frozen", newGpuCount: 4 })).to.deep.equal(["doubted"]);
+    expect([2, 1].map((newGpuCount) => hasSilentGpus({ ...LOT, newGpuCount }))).to.deep.equal([false, true]);
   });
 
   it("stand by host, and lead to the proof of a reading or of its absence", () => {

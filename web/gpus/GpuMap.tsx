@@ -11,7 +11,7 @@ import { Answered, Empty, Loading } from "../components/States.tsx";
 import { useDemo } from "../demo/useDemo.ts";
 import { dateText, percentText, timeText } from "../format.ts";
 import { useLanguage, useWords } from "../language.tsx";
-import { HOUR_SEC, isOverdue, measuresOf, MOST_GPU_COUNT } from "./cells.ts";
+import { hasSilentGpus, HOUR_SEC, isOverdue, measuresOf, MOST_GPU_COUNT } from "./cells.ts";
 import { EfficiencyFigure } from "./EfficiencyFigure.tsx";
 import { gpuWords } from "./gpuWords.ts";
 import { Racks } from "./Racks.tsx";
@@ -29,10 +29,12 @@ interface GpuMapProps {
   name?: string | undefined;
   /** The fleet's own foot. With it, the map is wide, opens on efficiency and has only lots that run. */
   Totals?: ComponentType<LastHour>;
+  /** False on the page of proofs, whose form has that button. */
+  hasProofButton?: boolean;
 }
 
 /** The GPUs of a facility, an operator or all lots in the newest report. */
-export function GpuMap({ facility, operator, isCompact = false, name, Totals }: GpuMapProps) {
+export function GpuMap({ facility, operator, isCompact = false, name, Totals, hasProofButton = true }: GpuMapProps) {
   const words = useWords(gpuWords);
   const { language } = useLanguage();
   const textsOf = useTexts();
@@ -99,6 +101,7 @@ export function GpuMap({ facility, operator, isCompact = false, name, Totals }: 
       isSmall={isSmall}
       isCompact={isCompact}
       isEfficiency={isEfficiency}
+      hasProofButton={hasProofButton}
     >
       {!isWide && heights}
     </Racks>
@@ -156,7 +159,7 @@ export function GpuMap({ facility, operator, isCompact = false, name, Totals }: 
         ) : (
           <div className="gpu-totals">
             <Figures>
-              <Figure label={words.reported} tone={total.reportingCount < total.gpuCount ? "bad" : undefined}>
+              <Figure label={words.reported} tone={hasSilentGpus(total) ? "bad" : undefined}>
                 {texts.reported}
               </Figure>
               <Figure label={words.use}>{texts.use}</Figure>

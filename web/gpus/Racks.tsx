@@ -9,6 +9,7 @@ import { Glyph } from "../components/Glyph.tsx";
 import { Answered } from "../components/States.tsx";
 import { useWords } from "../language.tsx";
 import {
+  countDueGpus,
   KINDS,
   leavesIn,
   lotCell,
@@ -27,6 +28,7 @@ const MARKS = {
   used: "",
   idle: "",
   sealed: <Glyph name="lock" size={13} />,
+  early: "–",
   absent: "×",
   unknown: "?",
   down: "↓",
@@ -44,6 +46,8 @@ interface RacksProps {
   isCompact: boolean;
   /** The height of a cell is its efficiency. */
   isEfficiency: boolean;
+  /** Without it, a tap on a cell leads to its proof at once. */
+  hasProofButton: boolean;
   /** Stands beside the legend. */
   children: ReactNode;
 }
@@ -51,7 +55,8 @@ interface RacksProps {
 const keyOf = ({ lot, index }: Cell) => `${lot.lotId} ${index ?? ""}`;
 
 /** The cells, with their legend and the reading of the chosen one. */
-export function Racks({ query, hour, report: firstReport, isSmall, isCompact, isEfficiency, children }: RacksProps) {
+export function Racks(props: RacksProps) {
+  const { query, hour, report: firstReport, isSmall, isCompact, isEfficiency, hasProofButton, children } = props;
   const words = useWords(gpuWords);
   const textsOf = useTexts();
   const root = useRef<HTMLDivElement>(null);
@@ -76,9 +81,9 @@ export function Racks({ query, hour, report: firstReport, isSmall, isCompact, is
       retry: 1,
     })),
   });
-  // No GPU of a lot can report before its attestation, so one cell stands for all.
+  // No GPU of a lot can report without an attestation, or before a report names the lot, so one cell stands for all.
   const racks = opened.map((lot, at) =>
-    !isCompact && lot.doubt === "Unattested" && lot.reportingCount === 0
+    !isCompact && (lot.doubt === "Unattested" || countDueGpus(lot) === 0) && lot.reportingCount === 0
       ? [[lotCell(lot)]]
       : traysOf(lot, leaves[at]!.data),
   );
@@ -110,10 +115,12 @@ export function Racks({ query, hour, report: firstReport, isSmall, isCompact, is
     });
     root.current?.querySelector<HTMLElement>(".gpu-cell[tabindex='0']")?.focus();
   };
-  const openerOf = ({ lot }: Cell) => (isByLot && lot.gpuCount <= MOST_GPU_COUNT ? () => open(lot.lotId) : undefined);
+  const openerOf = ({ lot }: Cell) =>
+    isByLot && countDueGpus(lot) > 0 && lot.gpuCount <= MOST_GPU_COUNT ? () => open(lot.lotId) : undefined;
   const onClick = (event: MouseEvent, cell: Cell) => {
     // A finger cannot hover, so its tap only fills the panel.
-    const panel = isTouched.current && event.detail > 0 ? root.current?.querySelector(".gpu-reading") : undefined;
+    const isTap = isTouched.current && event.detail > 0;
+    const panel = isTap && hasProofButton ? root.current?.querySelector(".gpu-reading") : undefined;
     const instead = panel ? () => panel.scrollIntoView({ block: "nearest" }) : openerOf(cell);
     choose(keyOf(cell));
     if (instead !== undefined) event.preventDefault();
@@ -131,25 +138,33 @@ export function Racks({ query, hour, report: firstReport, isSmall, isCompact, is
           ? `${words.reported} ${texts.reported}`
           : legend[kind];
     const label = [words.lot(lot.lotId), ...(index === undefined ? [] : [`GPU ${index + 1}`]), state].join(" · ");
+    const shared = {
+      className: "gpu-cell",
+      "data-kind": kind,
+      "aria-label": label,
+      title: isCompact ? label : undefined,
+      tabIndex: cell === chosen ? 0 : -1,
+      onFocus: () => choose(keyOf(cell)),
+      onMouseMove: () => choose(keyOf(cell)),
+      onKeyDown: moveFocus,
+      children: (
+        <>
+          {MARKS[kind]}
+          {isByLot && <small>{words.lot(lot.lotId)}</small>}
+        </>
+      ),
+    };
+    // There is nothing to prove of a lot that no report names.
+    if (countDueGpus(lot) === 0) return <span key={keyOf(cell)} role="img" {...shared} />;
     return (
       <Link
         key={keyOf(cell)}
+        {...shared}
         href={proofHref(cell, report.epoch)}
-        className="gpu-cell"
-        data-kind={kind}
         style={{ "--load": `${load * 100}%` } as CSSProperties}
-        aria-label={label}
-        title={isCompact ? label : undefined}
-        tabIndex={cell === chosen ? 0 : -1}
-        onFocus={() => choose(keyOf(cell))}
-        onMouseMove={() => choose(keyOf(cell))}
         onPointerDown={({ pointerType }) => (isTouched.current = pointerType === "touch")}
-        onKeyDown={moveFocus}
         onClick={(event) => onClick(event, cell)}
-      >
-        {MARKS[kind]}
-        {isByLot && <small>{words.lot(lot.lotId)}</small>}
-      </Link>
+      />
     );
   };
   const hostsOf = (trays: Cell[][]) => (
@@ -165,6 +180,7 @@ export function Racks({ query, hour, report: firstReport, isSmall, isCompact, is
   const named = opened.map((lot, at) => {
     const texts = textsOf(measuresOf(lot), lot);
     const first = racks[at]![0]![0]!;
+    const isDue = countDueGpus(lot) > 0;
     const isWhole = leaves[at]!.data?.length === lot.gpuCount;
     return (
       <div key={lot.lotId} style={{ "--hosts": Math.min(3, racks[at]!.length) } as CSSProperties}>
@@ -181,9 +197,11 @@ export function Racks({ query, hour, report: firstReport, isSmall, isCompact, is
             ) : (
               isWhole && words.inHosts(racks[at]!.length)
             )}
-            {lot.doubt !== null && <span className="warn"> · {words.doubts[lot.doubt]}</span>}
+            {lot.doubt !== null && (
+              <span className={first.kind === "early" ? undefined : "warn"}> · {words.doubts[lot.doubt]}</span>
+            )}
           </span>
-          {lot.reportingCount === 0 ? words.kinds.absent : !isEfficiency && words.inUse(texts.use)}
+          {lot.reportingCount === 0 ? words.kinds[isDue ? "absent" : "early"] : !isEfficiency && words.inUse(texts.use)}
         </small>
         {first.index === undefined ? drawn(first) : hostsOf(racks[at]!)}
       </div>
@@ -249,7 +267,13 @@ export function Racks({ query, hour, report: firstReport, isSmall, isCompact, is
         {children}
       </div>
       {!isCompact && chosen !== undefined && (
-        <Reading cell={chosen} report={report} isEfficiency={isEfficiency} onOpen={openerOf(chosen)} />
+        <Reading
+          cell={chosen}
+          report={report}
+          isEfficiency={isEfficiency}
+          onOpen={openerOf(chosen)}
+          hasProofButton={hasProofButton}
+        />
       )}
     </div>
   );

@@ -5,7 +5,7 @@ import { efficiencyNote } from "../../server/wording/efficiency.ts";
 import { Glyph } from "../components/Glyph.tsx";
 import { countText, numberText, percentText, shortHex } from "../format.ts";
 import { useLanguage, useWords } from "../language.tsx";
-import { proofHref, type Cell, type Measures } from "./cells.ts";
+import { countDueGpus, hasSilentGpus, proofHref, type Cell, type Measures } from "./cells.ts";
 import { gpuWords } from "./gpuWords.ts";
 
 /** Writes the figures of a GPU, or of a meter. Those of a meter with silent GPUs are lower bounds. */
@@ -14,7 +14,7 @@ export function useTexts() {
   const { language } = useLanguage();
   return ({ useBps, activityBps, energyWh, perMWh }: Measures, meter?: HourUse, unknown = words.notKnown) => {
     const { reportingCount = 1, gpuCount = 1 } = meter ?? {};
-    const bound = (text: string) => (reportingCount < gpuCount ? words.atLeast(text) : text);
+    const bound = (text: string) => (meter !== undefined && hasSilentGpus(meter) ? words.atLeast(text) : text);
     const share = (bps?: number) => (bps === undefined ? unknown : bound(percentText(bps, language, 1)));
     return {
       reported: words.of(countText(reportingCount, language), countText(gpuCount, language)),
@@ -34,10 +34,11 @@ interface ReadingProps {
   isEfficiency: boolean;
   /** Shows the GPUs of the cell's lot. */
   onOpen: (() => void) | undefined;
+  hasProofButton: boolean;
 }
 
 /** The figures of one cell. Nothing is verified here, so it never says "proven". */
-export function Reading({ cell, report, isEfficiency, onOpen }: ReadingProps) {
+export function Reading({ cell, report, isEfficiency, onOpen, hasProofButton }: ReadingProps) {
   const words = useWords(gpuWords);
   const { lot, index, leaf, kind } = cell;
   const isLot = index === undefined;
@@ -59,6 +60,18 @@ export function Reading({ cell, report, isEfficiency, onOpen }: ReadingProps) {
     ...(isEfficiency && { perMWh: words.efficiency }),
     ...(cell.isFromEngine === true && { activity: words.engine, computing: words.engine }),
   };
+  if (countDueGpus(lot) === 0)
+    return (
+      <div className="gpu-reading gpu-early">
+        <div>
+          <h3>{words.lot(lot.lotId)}</h3>
+          <small>{lot.modelName}</small>
+        </div>
+        <b>{words.kinds.early}</b>
+        <small>{words.emptyHint}</small>
+        {kind === "doubted" && <small className="warn">{words.doubts[lot.doubt!]}</small>}
+      </div>
+    );
   const note = isLot ? efficiencyNote(lot, language) : undefined;
   const isSigned = isLot ? lot.reportingCount > 0 : leaf !== undefined;
   const action =
@@ -84,12 +97,11 @@ export function Reading({ cell, report, isEfficiency, onOpen }: ReadingProps) {
       ) : (
         <small className="warn">{lot.doubt === null ? words.kinds[kind] : words.doubts[lot.doubt]}</small>
       )}
-      {onOpen === undefined ? (
+      {onOpen !== undefined && <Button onClick={onOpen}>{words.open}</Button>}
+      {onOpen === undefined && hasProofButton && (
         <Button component={Link} href={proofHref(cell, report.epoch)} px="xs" rightSection={<Glyph name="arrow" />}>
           {action}
         </Button>
-      ) : (
-        <Button onClick={onOpen}>{words.open}</Button>
       )}
     </div>
   );

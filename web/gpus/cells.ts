@@ -14,8 +14,11 @@ export const HOUR_SEC = 3600;
 export const MOST_GPU_COUNT = 256;
 export const TRAY_COUNT = 8;
 
-/** `down`: reported, but never available. `unknown`: activity is not measured. `unread`: the page lacks the reading. */
-export const KINDS = ["used", "idle", "sealed", "absent", "unknown", "down", "doubted", "unread"] as const;
+/**
+ * `early`: no report has named the lot yet, so no reading is due. `down`: reported, but never available. `unknown`:
+ * activity is not measured. `unread`: the page lacks the reading.
+ */
+export const KINDS = ["used", "idle", "sealed", "early", "absent", "unknown", "down", "doubted", "unread"] as const;
 export type Kind = (typeof KINDS)[number];
 
 export interface Measures {
@@ -53,18 +56,33 @@ function measured(
   };
 }
 
+/** The GPUs of which a reading is due. Reports name a lot from its first attestation on, also after that has lapsed. */
+export function countDueGpus({ gpuCount, newGpuCount = 0 }: HourUse): number {
+  return gpuCount - newGpuCount;
+}
+
+export function hasSilentGpus(use: HourUse): boolean {
+  return use.reportingCount < countDueGpus(use);
+}
+
 /** The figures of a meter. Shares are of the whole hour of all GPUs but new ones, so that silence cannot raise them. */
 export function measuresOf(use: HourUse): Measures {
   if (use.reportingCount === 0) return {};
   const [usedSec, activeSec] = [Number(use.allocatedGpuSec), Number(use.smActiveGpuSec)];
-  const gpuCount = use.gpuCount - (use.newGpuCount ?? 0);
-  const measures = measured(gpuCount, usedSec, activeSec, Number(use.gpuEnergyWh), use.activeGpuHoursPerMWh);
+  const measures = measured(countDueGpus(use), usedSec, activeSec, Number(use.gpuEnergyWh), use.activeGpuHoursPerMWh);
   // A meter does not tell no activity from activity that is not measured.
   return activeSec === 0 ? { ...measures, activityBps: undefined } : measures;
 }
 
+/** A planned lot has no attestation either, so only a graver doubt marks a lot of which no reading is due. */
+function classifyUnreported(lot: LotUse): Kind {
+  if (countDueGpus(lot) > 0) return "absent";
+  return lot.doubt === null || lot.doubt === "Unattested" ? "early" : "doubted";
+}
+
 /** A lot as one cell. Its totals are public even if it is sealed. */
 export function lotCell(lot: LotUse): Cell {
+  if (countDueGpus(lot) === 0) return { lot, kind: classifyUnreported(lot) };
   const measures = measuresOf(lot);
   const unused = lot.isSealed ? "sealed" : "idle";
   const kind = lot.reportingCount < lot.gpuCount ? "absent" : measures.useBps === 0 ? unused : "used";
@@ -113,7 +131,7 @@ export function leavesIn(text: string, { lotId, reportingCount }: LotUse): Devic
 /** All GPUs of a lot, by host. A report names no host for an absent GPU, so these have trays of their own. */
 export function traysOf(lot: LotUse, leaves: readonly DeviceLeafJson[] | undefined): Cell[][] {
   const byIndex = new Map(leaves?.map((leaf) => [leaf.device.deviceIndex, leaf]));
-  const kind = leaves === undefined && lot.reportingCount > 0 ? "unread" : "absent";
+  const kind = leaves === undefined && lot.reportingCount > 0 ? "unread" : classifyUnreported(lot);
   const trays = new Map<string | number, Cell[]>();
   for (let index = 0, looseCount = 0; index < lot.gpuCount; index++) {
     const leaf = byIndex.get(index);

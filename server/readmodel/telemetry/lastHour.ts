@@ -154,7 +154,9 @@ export function usesOf(
     return { lotId, modelName, ...sumOf([lot]), isSealed: sealedHostCount !== undefined, doubt: doubtOf(lot) };
   });
   const isWell = (lot: LotUse) => lot.doubt === null && lot.reportingCount === lot.gpuCount;
-  uses.sort((one, other) => Number(isWell(one)) - Number(isWell(other)));
+  // Many new lots must not push a lot that has fallen silent off the first page.
+  const rank = (lot: LotUse) => (isWell(lot) ? 2 : lot.newGpuCount === undefined ? 0 : 1);
+  uses.sort((one, other) => rank(one) - rank(other));
   return {
     total: sumOf(lots),
     trendBps: allocated.map((hour) => {

@@ -8,7 +8,7 @@ import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { Json } from "../../../server/protocol/eventJson.ts";
 import { emptyMeter, packMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { meterWordsOf } from "../../../server/protocol/telemetry/report.ts";
-import { lastHourReader } from "../../../server/readmodel/telemetry/lastHour.ts";
+import { lastHourReader, usesOf } from "../../../server/readmodel/telemetry/lastHour.ts";
 import { viewsOf } from "../../../server/readmodel/views.ts";
 import type { Store } from "../../../server/store/store.ts";
 import { openStoreIn } from "../../worlds/database.ts";
@@ -79,6 +79,12 @@ describe("read model of the last hour", () => {
   it("has silent lots first, and the totals of all on each page", async () => {
     const { lots, pageCount, total } = await lastHour({}, 1);
     expect([lots.map(({ lotId }) => lotId), pageCount, total.gpuCount]).to.deep.equal([["1"], 2, 50]);
+  });
+
+  it("has a lot that has fallen silent before one that no report has named yet", () => {
+    const lots = ["1", "2"].map((lotId) => ({ lotId, modelName: "", gpuCount: 2, isFrozen: false, evidenceClass: 1 }));
+    const uses = usesOf(lots, { newest: new Map(), allocated: [new Map([["2", null]])] }, [], 0);
+    expect(uses.lots.map(({ lotId }) => lotId)).to.deep.equal(["2", "1"]);
   });
 
   it("marks a dispute of this hour and a halt, and drops a report that was rolled back", async () => {

@@ -168,7 +168,7 @@ export default function ProofPage() {
           </Section>
         </div>
         <div role="presentation" onClick={onMapClick}>
-          <GpuMap />
+          <GpuMap hasProofButton={false} />
         </div>
       </div>
     </>

@@ -12,7 +12,7 @@ import { Glyph } from "../../components/Glyph.tsx";
 import { useEarlyExit } from "../../components/LeaseTerm.tsx";
 import { Section } from "../../components/Section.tsx";
 import { countText } from "../../format.ts";
-import { measuresOf } from "../../gpus/cells.ts";
+import { hasSilentGpus, measuresOf } from "../../gpus/cells.ts";
 import { GpuMap } from "../../gpus/GpuMap.tsx";
 import { useTexts } from "../../gpus/Reading.tsx";
 import { useLastDays } from "../../gpus/useLastDays.ts";
@@ -69,10 +69,7 @@ function Behind({ facility, title, formatter }: BehindProps & { facility: Facili
     <Section className="deep" title={title} footer={footer}>
       <GpuMap isCompact facility={address} name={words.gpus(countText(facility.gpuCount, language), model)} />
       <Figures perRow={3}>
-        <Figure
-          label={words.reporting}
-          tone={hour && hour.total.reportingCount < hour.total.gpuCount ? "bad" : undefined}
-        >
+        <Figure label={words.reporting} tone={hour && hasSilentGpus(hour.total) ? "bad" : undefined}>
           {texts?.reported ?? words.unknown}
         </Figure>
         <Figure label={words.inUse}>{texts?.use ?? words.unknown}</Figure>
