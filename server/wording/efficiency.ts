@@ -10,14 +10,14 @@ const NOTES = {
       `covers ${count} of ${counted(all, "lot")}; the others show no activity or no energy`,
     noEnergy: (count: number) => `overstated: no energy from ${counted(count, "GPU")}`,
     noActivity: (count: number) => `understated: no activity metric on ${counted(count, "GPU")}`,
-    sealed: (count: number) => `energy unchecked on ${counted(count, "sealed GPU")}`,
+    sealed: (count: number) => `energy unchecked on ${counted(count, "sealed GPU")}, whose own figures are private`,
     joint: "; ",
   },
   ja: {
     lots: (count: number, all: number) => `${all}ロット中${count}ロットが対象（他は演算負荷または電力量の記録なし）`,
     noEnergy: (count: number) => `${count}基の電力量が未計測のため過大`,
     noActivity: (count: number) => `${count}基の演算負荷が未計測のため過小`,
-    sealed: (count: number) => `非公開の${count}基は、電力量に計測漏れがないか確認できません`,
+    sealed: (count: number) => `個別の計測値が非公開の${count}基は、電力量に計測漏れがないか確認できません`,
     joint: "、",
   },
 };

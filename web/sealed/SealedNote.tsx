@@ -12,16 +12,10 @@ export function isSealedLot({ sealedHostCount = 0 }: Lot): boolean {
   return sealedHostCount > 0;
 }
 
-/** The word "sealed" behind a sealed lot's number. */
+/** Says in a few words that a lot is sealed, and what that means. */
 export function SealedMark({ lot }: { lot: Lot }) {
   const words = useWords(sealedWords);
-  return (
-    isSealedLot(lot) && (
-      <span className="unit" title={words.whoSees}>
-        {words.sealed}
-      </span>
-    )
-  );
+  return isSealedLot(lot) && <div>{words.meaning}</div>;
 }
 
 /** Says who sees what of sealed hosts, and warns if they are too few to hide each other. */

@@ -5,6 +5,7 @@ import { inBoth } from "../language.tsx";
 export const sealedWords = inBoth({
   en: {
     sealed: "sealed",
+    meaning: "sealed: each GPU's load is private",
     title: (lotId: string, count: string) => `Lot ${lotId} has ${counted(count, "sealed host")}.`,
     whoSees:
       "The lot's totals, each GPU's availability and the rents stay public. Only the oracles and holders of a viewing key see a sealed host's load and energy. One leaking oracle ends the privacy.",
@@ -20,6 +21,7 @@ export const sealedWords = inBoth({
   },
   ja: {
     sealed: "非公開",
+    meaning: "GPUごとの負荷は非公開",
     title: (lotId: string, count: string) => `ロット${lotId}のホスト${count}台は非公開です。`,
     whoSees:
       "ロットの合計値、各GPUの利用可能時間、賃料は公開されたままです。非公開のホストの負荷と電力量は、オラクルと閲覧鍵の保有者だけが見られます。オラクルが1つでも漏えいすれば、秘匿性は失われます。",

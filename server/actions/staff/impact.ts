@@ -39,7 +39,10 @@ const SHOWN_LOT_COUNT = 10;
 const WORDS = {
   lot: (lotId: bigint) => ({ en: `Value of lot ${lotId}`, ja: `ロット${lotId}の評価額` }),
   value: (name: string) => ({ en: `Collateral value of ${name}`, ja: `${name}の担保価値` }),
-  ltv: (limit: string) => ({ en: `Loan to value (limit ${limit})`, ja: `LTV（上限${limit}）` }),
+  ltv: (limit: string) => ({
+    en: `Loan to value after haircuts (limit ${limit})`,
+    ja: `ヘアカット後のLTV（上限${limit}）`,
+  }),
   freeLtv: { en: "Loan to value (no limit)", ja: "LTV（上限なし）" },
   price: (symbol: string) => ({ en: `Value of one ${symbol} after haircuts`, ja: `${symbol}の掛目後の評価単価` }),
   noPrice: { en: "no price", ja: "価格なし" },

@@ -1,7 +1,9 @@
+import { BPS } from "../../../server/protocol/units.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import { coverLimitText, coverText } from "../../../server/wording/ratios.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { Hint } from "../../components/Hint.tsx";
 import { Section } from "../../components/Section.tsx";
 import { percentText, spanText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
@@ -13,6 +15,8 @@ interface Test {
   now: string;
   /** Undefined if it is not tested or the figure is not known. */
   holds: boolean | undefined;
+  /** Explains the limit. */
+  hint?: string | undefined;
   /** A breach of it is open on the chain, whatever the figure says now. */
   isBreached?: boolean;
 }
@@ -43,6 +47,7 @@ export function CovenantsSection({ facility }: { facility: Facility }) {
       name: words.ltvTest,
       limit: covenants.maxLtvBps === 0 ? words.untested : `≤\u00a0${percent(covenants.maxLtvBps)}`,
       now: percent(ltvBps),
+      hint: covenants.maxLtvBps > BPS ? words.ltvAbove : undefined,
       holds: covenants.maxLtvBps === 0 || ltvBps === null ? undefined : ltvBps <= covenants.maxLtvBps,
       isBreached: isOpen("Ltv"),
     },
@@ -54,7 +59,16 @@ export function CovenantsSection({ facility }: { facility: Facility }) {
   ];
   const columns: Column<Test>[] = [
     { title: words.covenant, cell: ({ name }) => name },
-    { title: words.threshold, isFigure: true, cell: ({ limit }) => limit },
+    {
+      title: words.threshold,
+      isFigure: true,
+      cell: ({ limit, hint }) => (
+        <>
+          {limit}
+          {hint !== undefined && <Hint isSmall>{hint}</Hint>}
+        </>
+      ),
+    },
     { title: words.now, isFigure: true, cell: ({ now }) => now },
     {
       title: words.state,

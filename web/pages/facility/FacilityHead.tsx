@@ -93,7 +93,12 @@ function Ratios({ facts }: { facts: Facts }) {
       {hasLots && (
         <Figure
           label={words.ltv}
-          note={maxLtvBps === 0 ? words.untested : words.ltvNote(percentExactText(maxLtvBps))}
+          note={
+            <>
+              {maxLtvBps === 0 ? words.untested : words.ltvNote(percentExactText(maxLtvBps))}
+              {maxLtvBps > BPS && <div style={{ maxWidth: "11rem" }}>{words.ltvAbove}</div>}
+            </>
+          }
           tone={maxLtvBps > 0 && (ltvBps ?? 0) > maxLtvBps ? "bad" : isOld ? "warn" : undefined}
         >
           {ltvBps === null ? "—" : percentUpText(ltvBps)}

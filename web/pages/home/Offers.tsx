@@ -72,6 +72,7 @@ export function Offers({ facilities, rows: all, full, isWhole }: OffersProps) {
             ))}
           </small>
         )}
+        <small style={{ width: "100%" }}>{words.terms}</small>
         <Fold title={words.all + bracketed(String(facilities.length), language)} isOpen={rows.length === 0}>
           <FacilityTable caption={words.all} facilities={facilities} />
         </Fold>

@@ -70,6 +70,7 @@ function OneLot({ spans, hours, sample }: LotsProps) {
         ))}
       </div>
       <Signed spans={spans} hours={hours} />
+      {sealedCount > 0 && <small>{words.sealedHint}</small>}
     </div>
   );
 }

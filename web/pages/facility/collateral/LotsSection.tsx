@@ -96,11 +96,10 @@ export function LotsSection({ facts, backing }: { facts: Facts; backing: Backing
     const { evidenceClass, valuedEvidenceClass = evidenceClass } = lot;
     return [
       noted(
-        <b>
-          {words.lot(lot.lotId, countText(lot.gpuCount, language))} <SealedMark lot={lot} />
-        </b>,
+        <b>{words.lot(lot.lotId, countText(lot.gpuCount, language))}</b>,
         <>
           {lot.modelName} <Marks marks={marks} />
+          <SealedMark lot={lot} />
         </>,
       ),
       lease ? (

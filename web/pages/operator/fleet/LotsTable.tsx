@@ -17,6 +17,7 @@ import { amountText, countText, dateText } from "../../../format.ts";
 import { gpuWords } from "../../../gpus/gpuWords.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { isSealedLot } from "../../../sealed/SealedNote.tsx";
+import { sealedWords } from "../../../sealed/sealedWords.ts";
 import { partsWords } from "../../../words/parts.ts";
 import { CopyBlock } from "../../../parts/fleet/CopyBlock.tsx";
 import { fleetWords } from "../../../parts/fleet/fleetWords.ts";
@@ -100,6 +101,7 @@ function Row({ lot, lender, asset, titles, onOpen }: RowProps) {
   const words = useWords(lotWords);
   const fleet = useWords(fleetWords);
   const gpus = useWords(gpuWords);
+  const sealed = useWords(sealedWords);
   const { language } = useLanguage();
   const { coinOf } = useCoins();
   const isOwn = useIsOwn()(lot.operator);
@@ -132,7 +134,7 @@ function Row({ lot, lender, asset, titles, onOpen }: RowProps) {
   };
   const about = [
     words.gpus(count(lot.gpuCount)),
-    isSealedLot(lot) && gpus.sealed,
+    isSealedLot(lot) && sealed.meaning,
     stage === "Planned" && dateText(lot.commissionedAt, language, "month"),
     lot.isCounted === false && stage !== "Retired" && words.notCounted,
   ];
