@@ -8,6 +8,8 @@ const OLD = [
   /\d %/,
   /(?<![\w/.=-]|such as |--[\w-]+ |例：)\d{4}-\d\d-\d\d(?![\w/-]|\.\w|や|の形|のように)/,
   /\d\.00[万億]/,
+  // An amount with 万 or 億 has a sign before it or a unit after it.
+  /(?<![¥€£$\d,.])\d[\d,.]*[万億](?![基円口]|\s+\S|\s*$)/,
   /¥[\d,]{6,}\.\d\d(?![\dKMBT万億])/,
 ];
 

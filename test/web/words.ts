@@ -82,8 +82,19 @@ describe("the portal's words", () => {
   });
 
   it("are told from old formats and words on a page", () => {
-    for (const text of ["9.96 %", "by 2027-04-14.", "1000.00万", "¥12,345.67", "8 devices", "Class A", "賃借人"])
+    for (const text of [
+      "9.96 %",
+      "by 2027-04-14.",
+      "1000.00万",
+      "回収額は119万です",
+      "¥12,345.67",
+      "8 devices",
+      "Class A",
+      "賃借人",
+    ])
       expect(oldWordingIn(text), text).to.have.length(1);
-    expect(oldWordingIn("9.96% by Apr 14, 2027: evidence class 2, --devices devices.csv, ¥330.50")).to.deep.equal([]);
+    expect(
+      oldWordingIn("9.96% by Apr 14, 2027: evidence class 2, --devices devices.csv, ¥330.50, ¥119万と119万 tUSD"),
+    ).to.deep.equal([]);
   });
 });

@@ -1,4 +1,4 @@
-import { amountShort, amountText, signedText } from "../format.ts";
+import { amountText, splitAmount, splitShortAmount } from "../format.ts";
 import { useLanguage } from "../language.tsx";
 import { useSigns } from "../signs.tsx";
 
@@ -8,6 +8,7 @@ interface AmountProps {
   decimalCount: number;
   /** The token's symbol. */
   unit: string;
+  /** By default two, and none for yen from ¥100. */
   digitCount?: number;
   /** The amount as `roundedParts` gives it, if it is a part of a total. */
   rounded?: bigint | undefined;
@@ -16,17 +17,17 @@ interface AmountProps {
 }
 
 /** An amount of a token with its currency's sign, or else with its symbol. */
-export function Amount({ assets, decimalCount, unit, digitCount = 2, rounded, isShort = false }: AmountProps) {
+export function Amount({ assets, digitCount, rounded, isShort = false, ...token }: AmountProps) {
   const { language } = useLanguage();
-  const currency = useSigns().get(unit);
-  const exact = amountText(assets, decimalCount, language, decimalCount);
-  const shown = isShort
-    ? amountShort(assets, decimalCount, language)
-    : amountText(rounded ?? assets, decimalCount, language, digitCount);
+  const signs = useSigns();
+  const exact = amountText(assets, token.decimalCount, language, token.decimalCount);
+  const [figure, symbol] = isShort
+    ? splitShortAmount(assets, token, language, signs)
+    : splitAmount(rounded ?? assets, token, signs, digitCount);
   return (
-    <span className="figures" title={`${exact} ${unit}`} style={{ whiteSpace: "nowrap" }}>
-      {signedText(shown, currency?.sign ?? "")}
-      {(currency === undefined || currency.isShared) && <span className="unit">{unit}</span>}
+    <span className="figures" title={`${exact} ${token.unit}`} style={{ whiteSpace: "nowrap" }}>
+      {figure}
+      {symbol !== "" && <span className="unit">{symbol}</span>}
     </span>
   );
 }

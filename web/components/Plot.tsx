@@ -4,7 +4,7 @@ import uPlot from "uplot";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 import "uplot/dist/uPlot.min.css";
 import { useAnswer } from "../api/api.tsx";
-import { bracketed, dateText, numberFormat, timeText, sentenceText } from "../format.ts";
+import { bracketed, dateText, formatTick, numberFormat, timeText, sentenceText } from "../format.ts";
 import { useLanguage, useWords, type Language } from "../language.tsx";
 import { useSigns, useUnitText } from "../signs.tsx";
 import { partsWords } from "../words/parts.ts";
@@ -146,7 +146,6 @@ function optionsOf(
   const ink = isDark ? "#9ba6ad" : "#56636b";
   const grid = { stroke: isDark ? "#242d32" : "#e8edee", width: 1 };
   const axis = { stroke: ink, grid, ticks: { show: false }, font: "12px Geist, system-ui, sans-serif" };
-  const compact = numberFormat(language, { notation: "compact", maximumSignificantDigits: 4 });
   const tickText = (at: number, stepSec: number) =>
     dateText(
       Math.round(at),
@@ -173,7 +172,12 @@ function optionsOf(
         size: 30,
         values: (_plot, ticks, _axis, _space, stepSec) => ticks.map((at) => tickText(at, stepSec)),
       },
-      { ...axis, size: 56, values: (_plot, ticks) => ticks.map((tick) => compact.format(tick)) },
+      {
+        ...axis,
+        // A label with its unit is wider. uPlot first asks without labels.
+        size: (_plot, labels: string[] | null) => Math.max(56, ...(labels ?? []).map(({ length }) => 20 + 8 * length)),
+        values: (_plot, ticks) => ticks.map((tick) => formatTick(tick, series[0]?.unit ?? "", language, signs)),
+      },
     ],
     series: [
       {

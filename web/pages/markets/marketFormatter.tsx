@@ -3,7 +3,7 @@ import { useCoins } from "../../api/coins.ts";
 import { Amount } from "../../components/Amount.tsx";
 import { amountShort, amountText, dateText, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { useAmountText } from "../../signs.tsx";
+import { useAmountText, useSigns } from "../../signs.tsx";
 import { lossText } from "../../parts/tranche/trancheTexts.ts";
 import { lendWords } from "../../parts/loans/lendWords.ts";
 import { loanWords } from "./loanWords.ts";
@@ -17,6 +17,7 @@ export type MarketFormatter = ReturnType<typeof useMarketFormatter>;
 export function useMarketFormatter(loanToken: string | undefined, symbol: string) {
   const [words, loan, lend] = [useWords(marketsWords), useWords(loanWords), useWords(lendWords)];
   const { language } = useLanguage();
+  const signs = useSigns();
   const coin = useCoins().coinOf(loanToken);
   const { decimalCount, unit } = coin;
   return {
@@ -32,7 +33,7 @@ export function useMarketFormatter(loanToken: string | undefined, symbol: string
     // These are for sentences.
     money: useAmountText(coin),
     count: (units: bigint, digitCount = 2) => amountText(units, decimalCount, language, digitCount),
-    brief: (assets: bigint) => amountShort(assets, decimalCount, language),
+    brief: (assets: bigint) => amountShort(assets, coin, language, signs),
     priceText: (price: bigint) => amountText(price, PRICE_DECIMALS, language, 4),
     percent: (bps: number, digitCount = 1) => percentText(bps, language, digitCount),
     loss: (bps: number | null) => (bps === null ? loan.unknown : lossText(bps, language)),

@@ -59,9 +59,13 @@ function lotFiguresOf({ facility, language }: Facts): Explained[] {
 /** Writes amounts of the facility's token for a sentence, by default in short form. */
 export function moneyOf(
   { facility, language, signs }: Facts,
-  write = amountShort,
+  write?: typeof amountText,
 ): (assets: bigint | string) => string {
-  return (assets) => withSigns(`${write(assets, facility.assetDecimalCount, language)} ${facility.assetSymbol}`, signs);
+  const { assetDecimalCount: decimalCount, assetSymbol: unit } = facility;
+  return (assets) =>
+    write === undefined
+      ? amountShort(assets, { decimalCount, unit }, language, signs)
+      : withSigns(`${write(assets, decimalCount, language)} ${unit}`, signs);
 }
 
 function sumOf(amounts: readonly (string | null)[]): bigint {

@@ -60,7 +60,7 @@ function stressed(sentence: string, figure: string): ReactNode {
 /** The collateral value and its parts. While lots are only listed, it is their depreciated cost. */
 export function Behind({ facts, of, debtName, backing, cover }: Shown) {
   const { facility } = facts;
-  const { words, token, short, whole, percent } = textsOf(facts);
+  const { words, token, heading, short, whole, percent } = textsOf(facts);
   const { lots, isPlanned, rentAssets, hardwareAssets, bookAssets, saleAssets, saleReserveAssets } = backing;
   const totalAssets = isPlanned ? bookAssets && bookAssets + saleReserveAssets : backing.totalAssets;
   const seniors = facility.classes.filter(({ kind }) => kind === "Senior");
@@ -94,7 +94,7 @@ export function Behind({ facts, of, debtName, backing, cover }: Shown) {
     <Answer
       facts={facts}
       title={words.behind}
-      figure={short(totalAssets)}
+      figure={heading(totalAssets)}
       unit={words.forDebt(token, short(cover[0]?.debtAssets ?? sumThrough(of, owed)), debtName)}
       lines={lines}
     >

@@ -15,7 +15,7 @@ import { Glyph } from "../../../components/Glyph.tsx";
 import { Grid } from "../../../components/Grid.tsx";
 import { useEarlyExit } from "../../../components/LeaseTerm.tsx";
 import { Section } from "../../../components/Section.tsx";
-import { dateText, numberFormat, shortHex, signedText } from "../../../format.ts";
+import { dateText, formatTick, shortHex, signedText } from "../../../format.ts";
 import { textsOf, type Shown } from "./shown.ts";
 
 const MONTH_SEC = 2_629_746;
@@ -122,7 +122,11 @@ function Lines({ labels, ...shown }: Shown & { labels: Record<(typeof LINES)[num
   const power = 10 ** Math.floor(Math.log10(most / 2));
   const step = power * [5, 2, 1].find((times) => times * power <= most / 2)!;
   const levels = Array.from({ length: Math.floor((0.9 * most) / step) }, (_, place) => (place + 1) * step);
-  const compact = numberFormat(language, { notation: "compact", maximumSignificantDigits: 3 });
+  const levelText = (level: number) => {
+    const tick = formatTick(level / 10 ** facility.assetDecimalCount, facility.assetSymbol, language, facts.signs);
+    const isNamed = tick.includes(sign || token);
+    return isNamed ? tick : `${signedText(tick, sign)} ${level === levels.at(-1) ? token : ""}`;
+  };
   const firstYear = new Date(Number(first.at) * 1000).getUTCFullYear();
   const yearsAt = Array.from({ length: Math.ceil(monthsBetween(first.at, last.at) / 12) }, (_, place) =>
     BigInt(Date.UTC(firstYear + place + 1) / 1000),
@@ -172,8 +176,7 @@ function Lines({ labels, ...shown }: Shown & { labels: Record<(typeof LINES)[num
           </svg>
           {levels.map((level) => (
             <small key={level} className="cover-level" style={placed(0, y(level))}>
-              {signedText(compact.format(level / 10 ** facility.assetDecimalCount), sign)}{" "}
-              {level === levels.at(-1) && token}
+              {levelText(level)}
             </small>
           ))}
           {exit && <i className="cover-exit" style={placed(placeOf(cover, exit.at), y(exit.debtAssets))} />}

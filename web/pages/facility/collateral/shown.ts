@@ -2,7 +2,7 @@ import type { Backing, CoverPoint, LeaseAhead, stakeOf } from "../../../../serve
 import type { Returns } from "../../../../server/model/buying.ts";
 import type { FacilityClass } from "../../../../server/schemas/facilities.ts";
 import type { EquityOutcomes } from "../../../../server/schemas/outcomes.ts";
-import { amountShort, amountText, dateText, percentText, signedText } from "../../../format.ts";
+import { amountShort, amountText, dateText, percentText, signedText, splitShortAmount } from "../../../format.ts";
 import type { Facts } from "../../../parts/tranche/explained.ts";
 import { trancheWords } from "../../../parts/tranche/trancheWords.ts";
 import { backingWords } from "./backingWords.ts";
@@ -27,19 +27,27 @@ export interface Losses {
   stake: ReturnType<typeof stakeOf>;
 }
 
-/** The tab's texts, and its ways to write figures. The token is named once in each card, so amounts have at most a sign. */
+/**
+ * The tab's texts, and its ways to write figures.
+ * The token is named once in each card, so amounts have at most a sign. Only a short amount in Japanese repeats it.
+ */
 export function textsOf({ facility, language, signs }: Facts) {
   const { unknown } = trancheWords[language];
   const { sign = "", isShared = true } = signs.get(facility.assetSymbol) ?? {};
   const { assetDecimalCount } = facility;
+  const coin = { decimalCount: assetDecimalCount, unit: facility.assetSymbol };
+  const heading = (assets: bigint | null) =>
+    assets === null ? unknown : splitShortAmount(assets, coin, language, signs)[0];
   return {
     words: backingWords[language],
     unknown,
     sign,
     /** Empty if the sign tells it. */
     token: isShared ? facility.assetSymbol : "",
+    /** A short amount that `token` must follow. */
+    heading,
     short: (assets: bigint | null) =>
-      assets === null ? unknown : signedText(amountShort(assets, assetDecimalCount, language), sign),
+      assets !== null && language === "ja" ? amountShort(assets, coin, language, signs) : heading(assets),
     whole: (assets: bigint | null, digitCount = 0) =>
       assets === null ? unknown : signedText(amountText(assets, assetDecimalCount, language, digitCount), sign),
     shares: (shares: bigint) => amountText(shares, facility.assetDecimalCount, language).replace(/\.00$/, ""),
