@@ -11,6 +11,7 @@ import { Suspense, useEffect, useMemo, useRef, useSyncExternalStore } from "reac
 import { Link, Route, Switch, useLocation } from "wouter";
 import { DialogPlace } from "./components/DialogPlace.tsx";
 import { Glyph } from "./components/Glyph.tsx";
+import { InEnglish } from "./components/InEnglish.tsx";
 import { Loading } from "./components/States.tsx";
 import { PageFence } from "./components/PageFence.tsx";
 import { PageHead } from "./components/PageHead.tsx";
@@ -137,7 +138,10 @@ function Footer() {
           <i className="dot" style={{ background }} />
           <span role="status">{words[contact]}</span>
           {headBlock !== undefined && <span>· {words.block(countText(headBlock, language))}</span>}
-          <a href="/docs">{words.apiExplorer}</a>
+          <a href="/docs">
+            {words.apiExplorer}
+            <InEnglish />
+          </a>
         </small>
       </Group>
     </footer>

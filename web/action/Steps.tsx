@@ -3,6 +3,7 @@ import type { ReactNode } from "react";
 import { useAnswer } from "../api/api.tsx";
 import { AddressText } from "../components/AddressText.tsx";
 import { Glyph } from "../components/Glyph.tsx";
+import { InEnglish } from "../components/InEnglish.tsx";
 import { useWords } from "../language.tsx";
 import { dialogWords } from "./dialogWords.ts";
 import { useLabels } from "./labels.ts";
@@ -82,6 +83,7 @@ function Confirmed({ hash }: { hash: string }) {
       {explorerUrl ? (
         <a href={`${explorerUrl.replace(/\/$/, "")}/tx/${hash}`} target="_blank" rel="noreferrer">
           {words.seeTransaction}
+          <InEnglish />
         </a>
       ) : (
         <AddressText value={hash} />

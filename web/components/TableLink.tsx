@@ -1,7 +1,8 @@
 import { Button, Stack, Text } from "@mantine/core";
 import { useState } from "react";
 import { askFile, type ApiProblem } from "../api/api.tsx";
-import { useWords } from "../language.tsx";
+import { markEnglish } from "../format.ts";
+import { useLanguage, useWords } from "../language.tsx";
 import { saveFile } from "../save.ts";
 import { partsWords } from "../words/parts.ts";
 import { Glyph } from "./Glyph.tsx";
@@ -11,9 +12,15 @@ export function TableLink({ href, ...named }: { href: string; label?: string }) 
   return <FileLink href={workbookHref(href)} {...named} />;
 }
 
-/** Downloads a file under the name that the server gives it, and says why if the server refuses. */
+/**
+ * Downloads a file under the name that the server gives it, and says why if the server refuses. The file is marked as
+ * English unless its address asks for the page's language.
+ */
 export function FileLink({ href, label }: { href: string; label?: string }) {
   const words = useWords(partsWords);
+  const { language } = useLanguage();
+  const isTranslated = new URLSearchParams(href.split("?")[1]).get("language") === language;
+  const mark = (text: string) => (isTranslated ? text : markEnglish(text, language));
   const [isLoading, setLoading] = useState(false);
   const [problem, setProblem] = useState<ApiProblem>();
   const download = async (): Promise<void> => {
@@ -30,9 +37,9 @@ export function FileLink({ href, label }: { href: string; label?: string }) {
         loading={isLoading}
         onClick={() => void download()}
         leftSection={<Glyph name="download" size={14} />}
-        aria-label={label ?? words.tableHint}
+        aria-label={mark(label ?? words.tableHint)}
       >
-        {label ?? words.table}
+        {mark(label ?? words.table)}
       </Button>
       {problem !== undefined && (
         <Text size="xs" className="bad" role="alert" maw={420} ta="end" style={{ overflowWrap: "anywhere" }}>

@@ -11,6 +11,7 @@ import { planned } from "../../action/planned.tsx";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Fold } from "../../components/Fold.tsx";
+import { InEnglish } from "../../components/InEnglish.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Answered } from "../../components/States.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
@@ -45,6 +46,7 @@ export default function ApplicationPage() {
             <>
               <Button variant="default" onClick={() => saveFile(new File([known.deal], `deal-${applicationId}.json`))}>
                 {words.save}
+                <InEnglish />
               </Button>
               {known.facility !== null && (
                 <Button variant="default" component={Link} href={`/facilities/${known.facility}`}>

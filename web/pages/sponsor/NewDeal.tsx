@@ -4,6 +4,7 @@ import type { CurrencyCode } from "../../../server/model/deal/markets.ts";
 import { OWNERSHIP_WORDS } from "../../../server/model/deal/ownership.ts";
 import { FileChooser } from "../../components/FileChooser.tsx";
 import { Fold } from "../../components/Fold.tsx";
+import { InEnglish } from "../../components/InEnglish.tsx";
 import { Section } from "../../components/Section.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
 import { Warning } from "../../components/Warning.tsx";
@@ -95,6 +96,7 @@ export function NewDeal({ startOn }: { startOn: string }) {
             </Button>
             <Button variant="default" onClick={() => saveFile(new File([text], `${deal?.name ?? "deal"}.json`))}>
               {words.save}
+              <InEnglish />
             </Button>
           </Group>
           {failure !== undefined && <WalletFailure error={failure.error} />}

@@ -16,6 +16,7 @@ import { bookletHtml } from "../../../server/wording/papers/booklet.ts";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Fold } from "../../components/Fold.tsx";
+import { InEnglish } from "../../components/InEnglish.tsx";
 import { Section } from "../../components/Section.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
 import { Warning } from "../../components/Warning.tsx";
@@ -84,9 +85,11 @@ function Saving({ text, rules, report }: ReportRequest & { report: CreditReport 
       <Group gap="sm">
         <Button variant="default" loading={busyWith !== undefined} onClick={savePdf}>
           {words.savePdf}
+          <InEnglish />
         </Button>
         <Button variant="default" onClick={() => saveFile(new File([bookletHtml(booklet())], `${name}.html`))}>
           {words.saveHtml}
+          <InEnglish />
         </Button>
       </Group>
       {failure !== undefined && <WalletFailure error={failure.error} />}

@@ -3,6 +3,7 @@ import type { ReactNode } from "react";
 import { Link } from "wouter";
 import type { Demo, DemoNote, DemoRole } from "../../../server/schemas/demo.ts";
 import { useAnswer } from "../../api/api.tsx";
+import { InEnglish } from "../../components/InEnglish.tsx";
 import { Section } from "../../components/Section.tsx";
 import { When } from "../../components/When.tsx";
 import { amountText } from "../../format.ts";
@@ -27,6 +28,7 @@ export function RoleSteps({ demo, role, account }: RoleStepsProps) {
         {href.startsWith("/v1/") ? (
           <a href={href} download>
             {words.steps[name]}
+            <InEnglish />
           </a>
         ) : (
           <Link href={href}>{words.steps[name]}</Link>
@@ -51,6 +53,7 @@ export function RoleSteps({ demo, role, account }: RoleStepsProps) {
         "/operator/register",
         <a href={`/v1/demo/operators/${account}/devices`} download>
           {words.devices}
+          <InEnglish />
         </a>,
       ),
       step("lease", "/operator/leases"),

@@ -11,6 +11,7 @@ import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
 import { Hint } from "../../components/Hint.tsx";
+import { InEnglish } from "../../components/InEnglish.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
@@ -39,6 +40,7 @@ export function InvoicesPart({ of }: { of: { lessee: string } | { lease: string 
       variant="default"
     >
       {words.saveCsv}
+      <InEnglish />
     </Button>
   );
   if (invoices.data?.length === 0 && "lessee" in of) return null;

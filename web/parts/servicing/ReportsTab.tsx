@@ -6,7 +6,7 @@ import { ArrearsAmount } from "../../components/Arrears.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
-import { dateText } from "../../format.ts";
+import { dateText, markEnglish } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { facilityWords } from "./facilityWords.ts";
 
@@ -42,15 +42,15 @@ export function ReportsTab({ facility: { address } }: { facility: Facility }) {
     {
       title: words.formats,
       cell: ({ month }) => (
-        <Group gap="xs" wrap="nowrap">
+        <Group gap="xs">
           {Object.entries(FORMATS).map(([ending, format]) => (
             <Anchor
               key={ending}
               href={`${hrefOf("/v1/facilities/:address/reports/:month", { params: { address, month } })}.${ending}`}
-              aria-label={`${month} ${format}`}
+              aria-label={`${month} ${markEnglish(format, language)}`}
               size="sm"
             >
-              {format}
+              {markEnglish(format, language)}
             </Anchor>
           ))}
         </Group>

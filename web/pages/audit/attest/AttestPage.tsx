@@ -10,6 +10,7 @@ import { askFile } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { FileChooser } from "../../../components/FileChooser.tsx";
+import { InEnglish } from "../../../components/InEnglish.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
@@ -122,6 +123,7 @@ function Inventory({ lots }: { lots: readonly LotDetail[] }) {
                   </Button>
                   <Button size="xs" variant="default" onClick={() => saveFile(sample)}>
                     {words.saveDemo}
+                    <InEnglish />
                   </Button>
                 </>
               )}

@@ -7,6 +7,7 @@ import { typedCount } from "../../../../server/wording/typedAmount.ts";
 import { shownName } from "../../../../server/wording/givenNames.ts";
 import { askFile, useAnswer } from "../../../api/api.tsx";
 import { Fold } from "../../../components/Fold.tsx";
+import { InEnglish } from "../../../components/InEnglish.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { shortHex, dateValue } from "../../../format.ts";
@@ -127,9 +128,13 @@ function PapersForm({ facilities, today }: { facilities: readonly Facility[]; to
         />
       </SimpleGrid>
       <Group>
-        <Button {...buttonOf("zip")}>{words.save}</Button>
+        <Button {...buttonOf("zip")}>
+          {words.save}
+          <InEnglish />
+        </Button>
         <Button {...buttonOf("pdf")} variant="default">
           {words.savePdf}
+          <InEnglish />
         </Button>
       </Group>
       {saving.isSuccess && (

@@ -9,6 +9,7 @@ import { askFile } from "../../../api/api.tsx";
 import { Fold } from "../../../components/Fold.tsx";
 import { Glyph } from "../../../components/Glyph.tsx";
 import { Caution } from "../../../components/Hint.tsx";
+import { InEnglish } from "../../../components/InEnglish.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useDemo } from "../../../demo/useDemo.ts";
 import { dateValue, epochText } from "../../../format.ts";
@@ -57,7 +58,8 @@ export function Rest({ spans, sample }: { spans: readonly LotSpan[]; sample: Sam
         <h3>{words.evidence}</h3>
         <p className="dim">{words.evidenceHint}</p>
         <button type="button" className="link" disabled={papers.isPending} onClick={() => papers.mutate()}>
-          {papers.isPending ? words.makingPapers : words.papers} <Glyph name="arrow" />
+          {papers.isPending ? words.makingPapers : words.papers}
+          <InEnglish /> <Glyph name="arrow" />
         </button>
         {papers.error && (
           <p className="bad" role="alert">

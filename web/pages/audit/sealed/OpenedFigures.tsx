@@ -9,6 +9,7 @@ import {
 import { MILLI, MJ_PER_WH } from "../../../../server/protocol/units.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
+import { InEnglish } from "../../../components/InEnglish.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
@@ -49,6 +50,7 @@ export function OpenedFigures({ result: { opened, verdict } }: { result: MeterRe
       actions={
         <Button variant="default" size="xs" onClick={save}>
           {words.save}
+          <InEnglish />
         </Button>
       }
     >

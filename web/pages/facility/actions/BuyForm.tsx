@@ -20,6 +20,7 @@ import { Review } from "../../../parts/tranche/Review.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { tradeHref } from "../../../parts/tranche/tradeHref.ts";
 import type { Tranche, TrancheProps } from "../../../parts/tranche/useTranche.ts";
+import { useProspectusTitle } from "../prospectus/ProspectusSection.tsx";
 import { YieldAndLoss } from "./YieldAndLoss.tsx";
 import { anchorOn, textsOf } from "./figureTexts.ts";
 import { tradeAction } from "./tradeAction.tsx";
@@ -29,6 +30,7 @@ export function BuyForm({ facts, of, input, tranche }: TrancheProps & { input: A
   const { facility, language } = facts;
   const { words, coin, count, money, date } = textsOf(facts);
   const { isNamed } = useWallet();
+  const prospectusTitle = useProspectusTitle(facility);
   const own = useOwn(["buyer", of.token], async ({ contracts, account, signer }) => {
     const [cashAssets, mayHold, isSlow] = await Promise.all([
       contracts.classToken(facility.asset).balanceOf(account),
@@ -126,7 +128,7 @@ export function BuyForm({ facts, of, input, tranche }: TrancheProps & { input: A
       )}
       <small>
         {notes.filter(Boolean).join(language === "ja" ? "" : " ")}{" "}
-        <a href={anchorOn(facility.address, "prospectus")}>{words.prospectus}</a>
+        <a href={anchorOn(facility.address, "prospectus")}>{prospectusTitle}</a>
       </small>
     </>
   );

@@ -10,7 +10,7 @@ import { Money } from "../../../components/Money.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { When } from "../../../components/When.tsx";
-import { countText, timeText } from "../../../format.ts";
+import { countText, markEnglish, timeText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { BudgetPart } from "../energy/BudgetPart.tsx";
@@ -32,11 +32,26 @@ export function MissingProspectus({ facility: { address } }: { facility: Facilit
   );
 }
 
+/** Sponsors write in any language, and do not say in which. */
+function isEnglish({ summary, risks }: Prospectus): boolean {
+  const text = [summary, ...risks.map((risk) => risk.text)].join(" ");
+  return /\b(?:the|and|of|with)\b/i.test(text) && !/[\u3041-\u3096]/.test(text);
+}
+
+/** The name of a facility's prospectus, for a heading or a link. It is marked if the newest version is in English. */
+export function useProspectusTitle({ address }: Facility): string {
+  const { title } = useWords(prospectusWords);
+  const { language } = useLanguage();
+  const newest = useAnswer("/v1/facilities/:address/prospectus", { params: { address } }).data?.versions[0];
+  return newest !== undefined && isEnglish(newest.prospectus) ? markEnglish(title, language) : title;
+}
+
 /** What the sponsor says about its facility. */
 export function ProspectusSection({ facility }: { facility: Facility }) {
   const words = useWords(prospectusWords);
   const { language } = useLanguage();
   const answer = useAnswer("/v1/facilities/:address/prospectus", { params: { address: facility.address } });
+  const title = useProspectusTitle(facility);
   const isSponsor = useWallet().account?.toLowerCase() === facility.sponsor.toLowerCase();
   const [chosen, choose] = useState<string>();
   const content = (
@@ -73,7 +88,7 @@ export function ProspectusSection({ facility }: { facility: Facility }) {
     </Answered>
   );
   return (
-    <Section title={words.title} lead={answer.data?.versions[0] && words.lead}>
+    <Section title={title} lead={answer.data?.versions[0] && words.lead}>
       {content}
       {isSponsor && answer.data !== undefined && <PublishForm facility={facility.address} />}
     </Section>

@@ -26,6 +26,7 @@ import { planned } from "../../../action/planned.tsx";
 import { browserLocale } from "../../../amount.ts";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Fold } from "../../../components/Fold.tsx";
+import { InEnglish } from "../../../components/InEnglish.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Empty, Loading } from "../../../components/States.tsx";
 import { WalletFailure } from "../../../components/WalletFailure.tsx";
@@ -225,6 +226,7 @@ function TermSheet({ proposal, missing, deposit, hasCredential, isStale }: TermS
           </List>
           <Button variant="default" size="xs" my="sm" onClick={save}>
             {saveDeal}
+            <InEnglish />
           </Button>
         </Fold>
         <Fold title={caption}>

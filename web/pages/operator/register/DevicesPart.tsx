@@ -8,6 +8,7 @@ import { DataTable } from "../../../components/DataTable.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Glyph } from "../../../components/Glyph.tsx";
 import { Hint } from "../../../components/Hint.tsx";
+import { InEnglish } from "../../../components/InEnglish.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
@@ -47,6 +48,7 @@ export function DevicesPart({ reading, onFiles, onColumns, onClear }: DevicesPar
       title={words.templateHint}
     >
       {words.template}
+      <InEnglish />
     </Button>
   );
   return (
