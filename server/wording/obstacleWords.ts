@@ -81,10 +81,8 @@ export const OBSTACLE_WORDS: Record<"en" | "ja", ObstacleWords> = {
     LeaseTooLong: (found, needed) => `リースは${found}まで続く可能性がありますが、認められるのは${needed}までです。`,
     UnpaidTooLong: (found, needed) => `リース先は請求を${found}未払いにできますが、認められるのは${needed}までです。`,
     NotListed: () => "このロットは案件の対象資産ではないため、資金を実行できません。",
-    ListedLeaseEnded: (found) =>
-      `ロットとともに掲載されたリース${found}は、終了、債務不履行、または中途終了となっています。`,
-    ListedLeaseOwes: (found) =>
-      `ロットとともに掲載されたリースには${found}の未払請求があります。先に支払いが必要です。`,
+    ListedLeaseEnded: (found) => `このロットの対象リース${found}は、終了、債務不履行、または中途終了となっています。`,
+    ListedLeaseOwes: (found) => `このロットの対象リースには${found}の未払請求があります。先に支払いが必要です。`,
     NotBonded: (found, needed) =>
       `ロットの履行保証金は${found}ですが、${needed}が必要です。不足額を差し入れてください。`,
     StaleRate: () => "案件のトークンの為替レートは更新待ちです。価格フィードが更新されると引き出せます。",

@@ -6,7 +6,7 @@ export function drawDeadlineText(untilAt: bigint) {
   const until = utcText(untilAt);
   return {
     en: `The time to draw ends at ${until}. If nothing is drawn by then, or a listed lot is missing, the raise fails.`,
-    ja: `引出期間は${until}に終了します。それまでに引き出しがない場合、または掲載ロットが欠けている場合、募集は不成立になります。`,
+    ja: `引出期間は${until}に終了します。それまでに引き出しがない場合、または対象ロットが欠けている場合、募集は不成立になります。`,
   };
 }
 

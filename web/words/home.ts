@@ -106,7 +106,7 @@ export const homeWords = inBoth({
     related: (part) => `賃料の${part}は関連当事者から`,
     noPool: "GPUとリース先を読み込めませんでした",
     mayLeave: (month: string) => `リース先は完済前の${month}に解約可能`,
-    changed: "掲載したロットまたはリースに変更あり",
+    changed: "対象のロットまたはリースに変更あり",
     nextPayment: "次回分配日",
     path: { rack: "ホストで署名", shield: "複数のオラクルが確認", paper: "計測値から請求", order: "順位どおりに分配" },
     pathNotes: {

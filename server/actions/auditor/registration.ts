@@ -21,7 +21,7 @@ const WORDS = {
   cost: { en: "Registered cost", ja: "登録された取得原価" },
   commissioned: { en: "In service since", ja: "稼働開始日" },
   site: { en: "Site", ja: "サイト" },
-  siteOperator: { en: "Operator of the site", ja: "サイトの事業者" },
+  siteOperator: { en: "Operator of the site", ja: "拠点のGPU事業者" },
   country: { en: "Country", ja: "国" },
   gridZone: { en: "Grid zone", ja: "系統区域" },
   root: { en: "Identity root", ja: "識別子ルート" },

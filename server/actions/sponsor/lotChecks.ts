@@ -23,7 +23,7 @@ export async function demandSuitableLots(
     const lot = await chain.contracts.registry.lot(lotId);
     demand(deal.ownership !== "loan" || lot.operator.toLowerCase() === borrower.toLowerCase(), "Config_Borrower", {
       en: `A loan's borrower must operate all its lots. The borrower is ${borrower}, but ${lot.operator} operates lot ${lotId}. Make one loan for each operator.`,
-      ja: `融資の借り手は、すべてのロットのGPU事業者でなければなりません。借り手は${borrower}ですが、ロット${lotId}の事業者は${lot.operator}です。事業者ごとに融資を分けてください。`,
+      ja: `融資の借り手は、すべてのロットのGPU事業者でなければなりません。借り手は${borrower}ですが、ロット${lotId}のGPU事業者は${lot.operator}です。GPU事業者ごとに融資を分けてください。`,
     });
     const rule = await brokenRuleOf(chain, deal, lotId, lot);
     demand(rule === undefined, "Config_Letting", {

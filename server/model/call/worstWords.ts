@@ -65,6 +65,6 @@ export function worstText(worst: Worst, money: Money): Bilingual {
   const [lowest, base, story] = [yieldText(worst), yieldText(worst, worst.base), worstStory(worst, money)];
   return {
     en: `With all rent paid, the equity's yield to worst is ${lowest.en}, against ${base.en} in the base case. ${story.en} A default, or a cash trap that ends in an auction, can yield less.`,
-    ja: `賃料が全額支払われる場合、劣後持分の最低利回りは${lowest.ja}（基本シナリオでは${base.ja}）です。${story.ja}債務不履行や、競売まで続く資金留保があれば、さらに下回ることがあります。`,
+    ja: `賃料が全額支払われる場合、劣後持分の最低利回りは${lowest.ja}（基本シナリオでは${base.ja}）です。${story.ja}債務不履行や、オークションまで続く資金留保があれば、さらに下回ることがあります。`,
   };
 }

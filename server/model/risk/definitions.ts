@@ -10,7 +10,7 @@ export const DEFINITIONS = {
     "Largest debt",
     "The most debt, to three digits, that meets four tests in the leading case on the agreed schedule: the target cover after bills, the advance on the first day's market curve value, the loan to value on every date, and repayment by maturity without a refinancing or an auction. All tranches and balloons scale alike, and the equity pays the rest. A size is no offer.",
     "借入可能額の上限",
-    "主シナリオと約定返済のもとで、実費控除後DSCR、初日の市場価値に対する融資比率、各分配日のLTV、借換えや競売によらない満期までの完済をすべて満たす最大の債務（有効数字3桁）。融資の提示ではありません。",
+    "主シナリオと約定返済のもとで、実費控除後DSCR、初日の市場価値に対する融資比率、各分配日のLTV、借換えやオークションによらない満期までの完済をすべて満たす最大の債務（有効数字3桁）。融資の提示ではありません。",
   ),
   realCover: defined(
     "Cover after bills",
@@ -22,7 +22,7 @@ export const DEFINITIONS = {
     "Loss in the worst month",
     "The loss if all lessees stop paying in the worst month of the leading case, no lot is let again, and resale prices follow their curve. The months until the sale count from the end of the first unpaid month. Bills and interest are paid before principal. By the contracts' rules, the loss is also tried with an operator that pays the bills, because the reserve then lasts longer and delays the sale. The loss is a part of the principal at the start, and by those rules the lots sell as soon as their auction meets the bid. The portal's loss is that of a default today, with a sale 90 days after enforcement, so it can be higher.",
     "最悪の月の不履行時の損失",
-    "主シナリオで最も不利な月に全リース先が支払いを止め、別のリース先へのリースがなく、中古価格が残価曲線に従う場合の損失。コントラクトの規則に従う場合は、運営実費を案件が支払う場合と、事業者が負担して売却が遅れる場合のうち、大きい方を示します。損失は当初元本に対する割合で、コントラクトの規則では競売が入札額に達し次第売却します。ポータルの損失率は本日の債務不履行と担保権実行の90日後の売却を前提とするため、これを上回ることがあります。",
+    "主シナリオで最も不利な月に全リース先が支払いを止め、別のリース先へのリースがなく、中古価格が残価曲線に従う場合の損失。コントラクトの規則に従う場合は、運営実費を案件が支払う場合と、GPU事業者が負担して売却が遅れる場合のうち、大きい方を示します。損失は当初元本に対する割合で、コントラクトの規則では競売が入札額に達し次第売却します。ポータルの損失率は本日の債務不履行と担保権実行の90日後の売却を前提とするため、これを上回ることがあります。",
   ),
   yield: defined(
     "Yield",
@@ -105,7 +105,7 @@ export const DEFINITIONS = {
   operatorMargin: defined(
     "Operator's margin",
     "The fee for operating costs less these costs, until each lease's term ends or its lot leaves. An empty lot uses no power, but costs all the rest. In the scenarios and random paths a shortfall comes out of the rent, before interest.",
-    "事業者の収支",
+    "GPU事業者の収支",
     "運営報酬から運営実費を引いた額（リース期間の終了またはロットの離脱まで）。空いたロットには電力費以外の費用がかかります。シナリオとランダムパスでは、不足分を利息に先立って賃料から支払います。",
   ),
   cover: defined(

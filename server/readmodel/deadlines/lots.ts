@@ -149,7 +149,7 @@ export function unbondingDuties(facts: Facts): Duty[] {
         stages: { notice: dueAt },
         what: {
           en: `Withdraw the performance deposit of lot ${lotId}.`,
-          ja: `ロット${lotId}の保証金を引き出せます。`,
+          ja: `ロット${lotId}の履行保証金を引き出せます。`,
         },
         otherwise: {
           en: `That is possible from ${utc(dueAt)}. The money can be slashed until it is withdrawn.`,

@@ -131,7 +131,7 @@ export const financingWords = withLabels({
     ofLot: (id: string) => `ロット${id}`,
     noFacilities: "現在このロットを受け付けられる案件はありません",
     noFacilitiesHint:
-      "案件は、投資家への支払い開始までロットを受け付けます。ロットを掲載している案件は、それ以外を受け付けません。",
+      "案件は、投資家への支払い開始までロットを受け付けます。対象ロットを指定している案件は、それ以外を受け付けません。",
     toServicing: "次回の支払いとコベナンツ",
     toFacility: "案件の条件",
     limit: "このロットの限度額",
@@ -214,7 +214,7 @@ export const financingWords = withLabels({
     sold: (amount: string) => `このロットは${amount}で売却済みです。`,
     auctionStep: "投資家がロットを売却する",
     auctionHint:
-      "ロットは掲載されたリースが終了し、シニアトランシェが完済された後にオークションにかけられ、ご自身も入札できます。募集が不成立の場合は返還されます。",
+      "ロットは対象リースが終了し、シニアトランシェが完済された後にオークションにかけられ、ご自身も入札できます。募集が不成立の場合は返還されます。",
     sponsorTitle: "スポンサーを務める案件",
     sponsorLead: "募集を終了し、申し出のあったロットで引き出し、引出期間を終了します。",
     escrowOf: (left: string, drawn: string) => `残り${left}、引き出し済み${drawn}`,

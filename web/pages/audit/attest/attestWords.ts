@@ -60,7 +60,7 @@ export const attestWords = withLabels({
   },
   ja: {
     title: "棚卸の証明",
-    lead: "ご自身で確認したGPUの一覧を、ロットに登録されたGPUと比較します。相違がなければ検証レベル1を証明します。以後、そのロットの計測値が集計されます。",
+    lead: "ご自身で確認したGPUの一覧を、ロットに登録されたGPUと比較します。相違がなければ実在を証明します（4段階の検証のうちレベル1）。以後、そのロットの計測値が集計されます。",
     noLots: "ロットはまだありません",
     noLotsHint: "GPU事業者がロットを登録すると、ここに表示されます。",
     lotOf: (id: string, count: string, model: string) => `ロット${id} · ${count} × ${model}`,
@@ -109,7 +109,7 @@ export const attestWords = withLabels({
     save: "証拠ファイルを保存",
     useDemo: "デモの棚卸表を使用",
     saveDemo: "ダウンロード",
-    attested: (lot) => `ロット${lot}を証明しました`,
+    attested: (lot) => `ロット${lot}の実在を証明しました`,
     attestedHint: (days) =>
       `計測値は${days}日間、集計の対象になります。チェーンにはハッシュのみが記録されるため、証拠ファイルを保存してください。`,
     toProof: "次へ：GPU時間の検証",

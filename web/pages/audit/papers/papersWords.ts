@@ -51,7 +51,7 @@ export const papersWords = withLabels({
     contents: "調書の内容",
     contentsLead: "調書は英語です。金額はすべての桁を記載するため、合計が一致します。保有者は記載されません。",
     parts: {
-      parties: "関係者とその名前：スポンサー、費用受取人、GPU事業者、リース先、監査人。",
+      parties: "関係者とその名前：スポンサー、手数料の受取人、GPU事業者、リース先、監査人。",
       balances: "期首残高と期末残高、その増減、各トランシェの元本。",
       income: "区分別の収入：賃料、GPU時間の販売、電力プログラム。",
       payments: "各分配日の再計算と、各項目の計算式。",

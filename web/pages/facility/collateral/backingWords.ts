@@ -304,7 +304,7 @@ export const backingWords = inBoth({
     notOverdue: "延滞なし",
     endsEarly: (day) => `${day}に中途終了`,
     states: { Ended: "リース終了", Defaulted: "債務不履行", Bought: "リース先が購入済み" },
-    bondShort: "事業者の履行保証金不足",
+    bondShort: "GPU事業者の履行保証金不足",
     notPledged: "担保設定前",
     byRent: "将来賃料を含む",
     byBook: (part) => `減価償却後、${part}控除`,

@@ -35,7 +35,7 @@ export const hardwareWords = withLabels({
     planned: "計画：",
     noLots: "担保のGPUはありません。",
     title: "ハードウェアとリース先",
-    listedTitle: "掲載されたハードウェアとリース先",
+    listedTitle: "対象のハードウェアとリース先",
     operators: (count) => `GPU事業者${count}社`,
     lead: (operator, grids, month) => `${operator}が${month}から運用（電力系統：${grids}）。`,
     evidence: (level, meaning) => `検証レベルは4段階中${level}以上（${meaning}）です。`,

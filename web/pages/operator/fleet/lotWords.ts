@@ -102,7 +102,7 @@ export const lotWords = withLabels({
     raising: "募集中",
     funding: "引き出し前",
     ownTurn: "要対応",
-    operatorTurn: "事業者の対応待ち",
+    operatorTurn: "GPU事業者の対応待ち",
     auditorTurn: "監査人の対応待ち",
     actions: {
       setUp: "設定を完了する",
