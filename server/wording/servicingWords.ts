@@ -132,8 +132,8 @@ const ja: typeof en = {
   from: { reserve: "準備金の取り崩し", trapped: "留保金の取り崩し", principalAccount: "元本勘定から" },
   to: { reserve: "準備金の積み立て", trapped: "留保", principalAccount: "元本勘定へ" },
   steps: {
-    Fee: "手数料",
-    FeeExcess: "上限を超える手数料",
+    Fee: "費用",
+    FeeExcess: "上限を超える費用",
     Interest: "利息",
     Principal: "元本",
     Turbo: "繰上返済",

@@ -120,7 +120,7 @@ export const reservesWords = withLabels({
       collections: "回収済みの賃料と元本勘定（未分配）",
       reserve: "流動性準備金",
       trapped: "留保資金",
-      payees: "スポンサーと手数料の受取人の引き出し可能額",
+      payees: "スポンサーと費用の受取人の引き出し可能額",
       holders: "保有者の受取可能額",
       deposits: "リース保証金",
       prepaid: "前払賃料",
