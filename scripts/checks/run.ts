@@ -4,6 +4,7 @@ import { availableParallelism, tmpdir } from "node:os";
 import { join, posix } from "node:path";
 
 import { startDatabaseServer } from "../../test/worlds/database.ts";
+import { listFrozenPart, openFrozenRecord } from "./frozenPart.ts";
 import { endedChildrenSec } from "./processorTime.ts";
 import { runScript, runTests, sumLine, type Outcome, type RunOptions } from "./runner.ts";
 import { ALONE_PATHS, groupsOf, isWithin, longestFirst, runAtOnce } from "./schedule.ts";
@@ -73,6 +74,8 @@ export async function openRun(
   const sum: Outcome = { passed: 0, failed: 0, skipped: 0 };
   const measured: Record<string, Time> = {};
   const failures: string[] = [];
+  const passedNames = new Set<string>();
+  let frozenRecord: ReturnType<typeof openFrozenRecord> | undefined;
   let countedSec = endedChildrenSec();
 
   async function runJob(job: Job, env: NodeJS.ProcessEnv): Promise<void> {
@@ -89,6 +92,7 @@ export async function openRun(
     const line = `${first}${others.length === 0 ? "" : ` and ${others.length} more`}: ${sumLine(outcome)}`;
     console.log(`${line} in ${Math.round(elapsedSec)} s`);
     if (outcome.failed > 0) failures.push(`FAILED ${line}\n  ${outcome.firstFailure ?? "see its output above"}`);
+    else for (const name of job.names) passedNames.add(name);
     sum.passed += outcome.passed;
     sum.failed += outcome.failed;
     sum.skipped += outcome.skipped;
@@ -104,6 +108,7 @@ export async function openRun(
       return sum.failed === 0;
     },
     async tests(files) {
+      if (files.includes(SOLIDITY_TESTS)) frozenRecord = openFrozenRecord();
       const { alone = [], together = [] } = Object.groupBy(jobsOf(files, isDeep), ({ names }) =>
         isWithin(ALONE_PATHS, names[0]!) ? "alone" : "together",
       );
@@ -122,6 +127,8 @@ export async function openRun(
       countedSec = endedChildrenSec();
     },
     end({ hasSlowest }) {
+      if (frozenRecord?.isDue === true && listFrozenPart().every((name) => passedNames.has(name)))
+        frozenRecord.notePassed();
       const files = new Set(testFiles());
       const newest = Object.entries({ ...recorded, ...readTimes(NEW_TIMES), ...measured });
       writeTimes(NEW_TIMES, Object.fromEntries(newest.filter(([name]) => !name.endsWith(".ts") || files.has(name))));
