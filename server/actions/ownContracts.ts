@@ -75,21 +75,18 @@ async function isMoney(place: Place, token: string, calls: readonly Call[]): Pro
 }
 
 /** The contract that a call relies on. An approval relies on its spender, so it may be of any token. */
-function reliedOn({ deployment }: Place, call: Call): string {
-  if (isApproval(call)) return INTERFACES.classToken.decodeFunctionData("approve", call.data)[0] as string;
-  const parsed = isSame(call.to, deployment.addresses.markets) ? INTERFACES.markets.parseTransaction(call) : null;
-  // A bid needs no position, so it could pay for any token in a stranger's market.
-  return parsed?.name === "bid" ? (parsed.args[0] as { collateralToken: string }).collateralToken : call.to;
+function reliedOn(call: Call): string {
+  return isApproval(call) ? (INTERFACES.classToken.decodeFunctionData("approve", call.data)[0] as string) : call.to;
 }
 
 /** Refuses calls that go to a contract which is not the platform's, or that allow such a contract to take a token. */
 export async function demandOwnContracts(place: Place, calls: readonly Call[]): Promise<void> {
   const isPayment = (token: string) =>
-    calls.every((call) => call.data.startsWith(TRANSFER_SELECTOR) || reliedOn(place, call) !== token);
+    calls.every((call) => call.data.startsWith(TRANSFER_SELECTOR) || reliedOn(call) !== token);
   const check = async (address: string) =>
     demandConfirmed(
       (await isOwn(place, address)) || (isPayment(address) && (await isMoney(place, address, calls))),
       address,
     );
-  await Promise.all([...new Set(calls.map((call) => reliedOn(place, call)))].map(check));
+  await Promise.all([...new Set(calls.map(reliedOn))].map(check));
 }

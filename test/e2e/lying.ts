@@ -8,7 +8,10 @@ import type { Stage } from "./stage.ts";
 export async function lie<Json>(page: Page, path: RegExp, change: (json: Json) => Json): Promise<void> {
   await page.route(path, async (route) => {
     try {
-      if (route.request().method() !== "GET") return await route.fallback();
+      if (route.request().method() !== "GET") {
+        await route.fallback();
+        return;
+      }
       const response = await route.fetch({ headers: { ...route.request().headers(), "if-none-match": "" } });
       const json = (await response.json()) as Json;
       await route.fulfill({ status: response.status(), json: response.ok() ? change(json) : json });

@@ -1,14 +1,18 @@
 import { expect } from "chai";
 
 import type { Call } from "../../server/actions/action.ts";
+import { BUY } from "../../server/actions/compute/buying.ts";
+import { RESELL } from "../../server/actions/compute/holding.ts";
+import { bidForCollateral } from "../../server/actions/lending/liquidation.ts";
 import { lenderOf } from "../../server/actions/operator/lenders.ts";
 import { movesPlan } from "../../server/actions/lending/markets.ts";
 import { demandClass, demandOwnContracts } from "../../server/actions/ownContracts.ts";
 import { inVault } from "../../server/actions/vault/vault.ts";
+import { rightIdOf } from "../../server/protocol/compute/rights.ts";
 import { INTERFACES } from "../../server/protocol/contracts.ts";
 import { marketId } from "../../server/protocol/marketId.ts";
 import type { Advance } from "../../server/schemas/operators.ts";
-import { DEPLOYMENT, MARKET, argumentsOf, at, by, casesOf, scripted } from "../worlds/scripted.ts";
+import { DEPLOYMENT, HOUR, MARKET, NOW, argumentsOf, at, by, casesOf, scripted } from "../worlds/scripted.ts";
 
 const FOREIGN = "Action_ForeignContract";
 const YEN = { code: "JPY", address: at("yenVault"), asset: at("yen") };
@@ -41,10 +45,6 @@ describe("portal: addresses that the API names", () => {
     const moving = (name: "approve" | "transfer", token: string, to: string) => {
       return { to: at(token), data: INTERFACES.classToken.encodeFunctionData(name as "approve", [at(to), 1n]) };
     };
-    const bidding = (token: string) => {
-      const args = argumentsOf(INTERFACES.markets.getFunction("bid").inputs, { collateralToken: at(token) });
-      return { to: at("markets"), data: INTERFACES.markets.encodeFunctionData("bid", args as never) };
-    };
     const run = casesOf(USUAL, ({ context, answers }) => demandOwnContracts(context, answers["calls"] as Call[]));
     const accepts = (title: string, ...calls: Call[]) => run(`accepts ${title}`, { calls }, "");
     const refuses = (title: string, ...calls: Call[]) => run(`refuses ${title}`, { calls }, FOREIGN);
@@ -54,14 +54,12 @@ describe("portal: addresses that the API names", () => {
     accepts("an approval of any token for the exchange", moving("approve", "strangersToken", "exchange"));
     accepts("a payment in a listed token", moving("transfer", "yen", "operator"));
     accepts("a payment in a facility's own token", calling("newer"), moving("transfer", "unlisted", "operator"));
-    accepts("a bid for a class", bidding("senior"));
     refuses("a call of a stranger's contract", calling("leases"), calling("stranger"));
     refuses("an approval for it", moving("approve", "asset", "stranger"));
     refuses("a class of it", calling("strangersClass"));
     refuses("a token that only names a true facility", calling("claimingClass"));
     refuses("a payment in another token", calling("facility"), moving("transfer", "strangersToken", "operator"));
     refuses("a listed token as a spender", moving("approve", "asset", "yen"));
-    refuses("a bid for a stranger's token", bidding("strangersClass"));
   });
 
   describe("as a class", () => {
@@ -101,12 +99,46 @@ describe("portal: addresses that the API names", () => {
       "Invest_UnknownMarket",
     );
 
+    const bid = { borrower: at("stranger"), shares: "all", limitPrice: 1n } as const;
+    const market = { id: marketId(Object.values(params)), params };
+    casesOf(USUAL, ({ context }) => bidForCollateral.plan(context, { ...bid, market }))(
+      "refuses a bid for true shares at a stranger's price",
+      {},
+      "Invest_UnknownMarket",
+    );
+
     it("computes the id from the parameters", async () => {
       const { placeOf } = (await import(import.meta.resolve("../../web/parts/loans/marketNow.ts"))) as {
         placeOf: (market: object) => { id: string };
       };
       expect(placeOf({ id: MARKET.id, params }).id).to.equal(marketId(Object.values(params)));
     });
+  });
+
+  describe("as a right to GPU-hours", () => {
+    const rightId = rightIdOf({ seriesKey: 7n, fromIndex: 2n, untilIndex: 12n, priceAssets: 3n });
+    const series = { seriesId: String(7n << 96n), lotId: "1", modelName: "H100", country: "JP" };
+    const told = { series, fromAt: NOW, untilAt: NOW + 10n * HOUR, priceAssets: 3n };
+    const listed = { "compute.listingOf": { rightId, seller: at("seller"), priceAssets: 3n, gpuCount: 8n } };
+    const buying = casesOf({ ...USUAL, ...listed, "compute.balanceOf": 0n, lie: {} }, ({ context, answers }) => {
+      const listing = { ...told, listingId: 1n, ...(answers["lie"] as object) };
+      return BUY.plan(context, { listing, gpus: 8n, price: 3n });
+    });
+    buying("goes on to the seller's balance if the facts are true", {}, "Compute_NotEnough");
+    buying("refuses a resale of more hours than were shown", { lie: { untilAt: NOW + HOUR } }, "Compute_OtherRight");
+    buying("refuses another first price", { lie: { priceAssets: 4n } }, "Compute_OtherRight");
+    buying(
+      "refuses another series",
+      { lie: { series: { ...series, seriesId: String(9n << 96n) } } },
+      "Compute_OtherRight",
+    );
+
+    const right = { rightId, gpuCount: 8n, fromAt: NOW, untilAt: NOW + HOUR, endAt: NOW + HOUR, priceAssets: 3n };
+    casesOf(USUAL, ({ context }) => RESELL.plan(context, { right, price: 3n }))(
+      "refuses to resell more hours than were shown",
+      {},
+      "Compute_OtherRight",
+    );
   });
 
   it("takes a vault and its token from the deployment", async () => {

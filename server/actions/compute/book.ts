@@ -10,6 +10,7 @@ import { demand } from "../../protocol/refusal.ts";
 import { searchedEvents } from "../../protocol/searches.ts";
 import { demandContract } from "../../protocol/systemContracts.ts";
 import { readBook } from "../../protocol/systemEvents.ts";
+import { HOUR_SEC } from "../../protocol/units.ts";
 import type { ActionContext } from "../action.ts";
 
 // What the plans need to know of a series, a right or a listing. The contract has no view for it, so a field reads it
@@ -128,6 +129,22 @@ export function rightsOf({ book }: MarketBook, account: string): RightFacts[] {
       return units === undefined ? [] : [{ ...hours, endAt, rightId, gpuCount: units / hourCount }];
     }),
   );
+}
+
+/** Refuses a right's length, first price or series that its id contradicts. A page takes them from the API. */
+export function demandTrueRight(
+  rightId: bigint,
+  facts: Omit<ListingFacts, "listingId" | "series"> & { series?: SeriesName },
+): void {
+  const { seriesKey, fromIndex, untilIndex, priceAssets } = rightOf(rightId);
+  const isTrue =
+    facts.untilAt - facts.fromAt === (untilIndex - fromIndex) * HOUR_SEC &&
+    (priceAssets === 0n || priceAssets === facts.priceAssets) &&
+    (facts.series === undefined || rightOf(BigInt(facts.series.seriesId)).seriesKey === seriesKey);
+  demand(isTrue, "Compute_OtherRight", {
+    en: "The chain has other hours, another first price or another series for this right than the server shows, so nothing was signed. Reload the page, and tell the platform if this stays.",
+    ja: "このGPU時間の時間数、当初価格またはシリーズが、チェーン上とサーバーの表示とで異なるため、署名は行われていません。ページを再読み込みし、解消しない場合はプラットフォームに連絡してください。",
+  });
 }
 
 /** The fields that name a series in a result. */

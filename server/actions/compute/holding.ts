@@ -14,7 +14,7 @@ import { amount, figureText } from "../figures.ts";
 import { hourField, period, receiverField } from "../quantities.ts";
 import { leading } from "../ranks.ts";
 import { keyWarnings } from "./accessKey.ts";
-import { bookOf, hasHandOver, marketOf, seriesOf } from "./book.ts";
+import { demandTrueRight, bookOf, hasHandOver, marketOf, seriesOf } from "./book.ts";
 import { ALLOCATION, gpusField, KEY, priceField, RIGHT, SERIES } from "./fields.ts";
 import { eventsIn, hourPrice, hoursEffect, LABELS, marketPlan, unitsOf } from "./plan.ts";
 
@@ -25,6 +25,7 @@ const HELD = { right: RIGHT, gpus: optional(gpusField("number of its GPUs; defau
 /** The GPUs of a right that are asked for; by default all. */
 function partOf({ right, gpus: gpuCount = right.gpuCount }: Input<typeof HELD>) {
   const { rightId, fromAt, untilAt } = right;
+  demandTrueRight(rightId, right);
   demand(gpuCount <= right.gpuCount, "Compute_NotEnough", {
     en: `The account has ${counted(right.gpuCount, "GPU")} of this right, not ${gpuCount}. Choose fewer GPUs.`,
     ja: `保有しているGPUは${right.gpuCount}基です。GPUの数を減らしてください。`,

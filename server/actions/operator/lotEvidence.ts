@@ -29,8 +29,8 @@ const WORDS = {
     ja: "このロットの証明は期限切れです。購入前にハードウェアを確認してください。",
   },
   changed: {
-    en: "Evidence has become void since your first run with this limit. The operator has swapped or moved devices, so it was not checked whether an auditor has revoked it.",
-    ja: "この上限で最初に実行した後に証明が無効になりました。GPU事業者がGPUを交換または移設しているため、監査人による取り消しかどうかは確認していません。",
+    en: "Evidence has become void since your first run with this limit. The operator has changed the lot's devices or hosts, so it was not checked whether an auditor has revoked it.",
+    ja: "この上限で最初に実行した後に証明が無効になりました。GPU事業者がGPUまたはホストを変更しているため、監査人による取り消しかどうかは確認していません。",
   },
   firstRun: {
     en: "This machine knows no earlier run with this limit, so it has not checked whether the lot's evidence was revoked since you chose it.",
