@@ -55,3 +55,8 @@ export function Split({ parts, tones }: { parts: readonly bigint[]; tones: reado
     </div>
   );
 }
+
+/** A sentence with one figure in bold. */
+function stressed(sentence: string, figure: string): ReactNode {
+  return sentence.split(figure).flatMap((text, place) => (place === 0 ? text : [<b key={figure}>{figure}</b>, text]));
+}

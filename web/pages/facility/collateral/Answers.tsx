@@ -3,7 +3,7 @@ import { commitmentOf, sumThrough, type BackingLot } from "../../../../server/mo
 import { BPS } from "../../../../server/protocol/units.ts";
 import { roundedParts } from "../../../../server/wording/shownAmounts.ts";
 import { describeSaving } from "../../../../server/wording/earlyExit.ts";
-import { Split, Vital } from "../../../components/Vital.tsx";
+import { Split, stressed, Vital } from "../../../components/Vital.tsx";
 import { offerWords } from "../offer/offerWords.ts";
 import { lossText, trancheName } from "../../../parts/tranche/trancheTexts.ts";
 import { textsOf, type Losses, type Shown } from "./shown.ts";
@@ -50,11 +50,6 @@ function Answer({ facts, title, figure, unit, isBad = false, lines, digitCount =
       </dl>
     </Vital>
   );
-}
-
-/** A sentence with one figure in bold. */
-function stressed(sentence: string, figure: string): ReactNode {
-  return sentence.split(figure).flatMap((text, place) => (place === 0 ? text : [<b key={figure}>{figure}</b>, text]));
 }
 
 /** The collateral value and its parts. While lots are only listed, it is their depreciated cost. */
