@@ -57,6 +57,6 @@ export function Split({ parts, tones }: { parts: readonly bigint[]; tones: reado
 }
 
 /** A sentence with one figure in bold. */
-function stressed(sentence: string, figure: string): ReactNode {
+export function stressed(sentence: string, figure: string): ReactNode {
   return sentence.split(figure).flatMap((text, place) => (place === 0 ? text : [<b key={figure}>{figure}</b>, text]));
 }
