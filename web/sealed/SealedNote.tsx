@@ -15,7 +15,7 @@ export function isSealedLot({ sealedHostCount = 0 }: Lot): boolean {
 /** Says in a few words that a lot is sealed, and what that means. */
 export function SealedMark({ lot }: { lot: Lot }) {
   const words = useWords(sealedWords);
-  return isSealedLot(lot) && <div>{words.meaning}</div>;
+  return isSealedLot(lot) && <span style={{ display: "block" }}>{words.meaning}</span>;
 }
 
 /** Says who sees what of sealed hosts, and warns if they are too few to hide each other. */

@@ -26,7 +26,7 @@ export const homeWords = inBoth({
     outOfDate: "value out of date",
     buttons: { buy: "Buy", subscribe: "Subscribe", order: "Place an order" },
     terms:
-      "A facility is one deal: it finances GPUs and pays out their rent. A lot is a group of GPUs of one model at one site.",
+      "A facility is one deal: it finances GPUs and pays out their rent. A lot is a group of GPUs of one model at one site. A sealed lot publishes its totals, but not each GPU's load.",
     loseAll: "You can lose all that you pay.",
     assumes:
       "The loss assumes that the GPUs sell at 65% of depreciated cost; it can be worse. This list is not a recommendation, and sponsors choose their facilities' names.",
@@ -88,7 +88,7 @@ export const homeWords = inBoth({
     outOfDate: "評価は更新待ち",
     buttons: { buy: "購入", subscribe: "申込", order: "指値注文" },
     terms:
-      "案件とは、GPUのロットに資金を出し、その賃料を分配する取引です。ロットとは、同じ拠点にある同じ機種のGPUのまとまりです。",
+      "案件とは、GPUのロットに資金を出し、その賃料を分配する取引です。ロットとは、同じ拠点にある同じ機種のGPUのまとまりです。非公開のロットは合計値だけを公開し、GPUごとの負荷は公開しません。",
     loseAll: "元本は保証されず、全額を失うおそれがあります。",
     assumes:
       "損失率はGPUを減価償却後の価額の65%で売却する想定の試算です。実際の損失はさらに大きくなることがあります。掲載は推奨ではありません。案件名はスポンサーが付けたものです。",

@@ -1,6 +1,6 @@
 import { BPS } from "../../../server/protocol/units.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
-import { coverLimitText, coverText } from "../../../server/wording/ratios.ts";
+import { coverLimitText, coverText, percentExactText } from "../../../server/wording/ratios.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Hint } from "../../components/Hint.tsx";
@@ -15,8 +15,6 @@ interface Test {
   now: string;
   /** Undefined if it is not tested or the figure is not known. */
   holds: boolean | undefined;
-  /** Explains the limit. */
-  hint?: string | undefined;
   /** A breach of it is open on the chain, whatever the figure says now. */
   isBreached?: boolean;
 }
@@ -47,7 +45,6 @@ export function CovenantsSection({ facility }: { facility: Facility }) {
       name: words.ltvTest,
       limit: covenants.maxLtvBps === 0 ? words.untested : `≤\u00a0${percent(covenants.maxLtvBps)}`,
       now: percent(ltvBps),
-      hint: covenants.maxLtvBps > BPS ? words.ltvAbove : undefined,
       holds: covenants.maxLtvBps === 0 || ltvBps === null ? undefined : ltvBps <= covenants.maxLtvBps,
       isBreached: isOpen("Ltv"),
     },
@@ -59,16 +56,7 @@ export function CovenantsSection({ facility }: { facility: Facility }) {
   ];
   const columns: Column<Test>[] = [
     { title: words.covenant, cell: ({ name }) => name },
-    {
-      title: words.threshold,
-      isFigure: true,
-      cell: ({ limit, hint }) => (
-        <>
-          {limit}
-          {hint !== undefined && <Hint isSmall>{hint}</Hint>}
-        </>
-      ),
-    },
+    { title: words.threshold, isFigure: true, cell: ({ limit }) => limit },
     { title: words.now, isFigure: true, cell: ({ now }) => now },
     {
       title: words.state,
@@ -86,6 +74,7 @@ export function CovenantsSection({ facility }: { facility: Facility }) {
       lead={`${words.covenantsLead}${words.cure(cure)}${facility.hasWorkout ? "" : ` ${words.noDscrCure}`}`}
     >
       <DataTable caption={words.covenants} columns={columns} rows={tests} rowKey={({ name }) => name} />
+      {covenants.maxLtvBps > BPS && <Hint isSmall>{words.ltvAbove(percentExactText(covenants.maxLtvBps))}</Hint>}
     </Section>
   );
 }

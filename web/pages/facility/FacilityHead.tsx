@@ -85,7 +85,7 @@ function Ratios({ facts }: { facts: Facts }) {
   );
   const ltvBps = value.computedAt === null ? null : value.ltvBps;
   const dscr = coverageOf(facts);
-  return (
+  const figures = (
     <Figures>
       <Figure label={words.worth} note={valued} tone={isOld ? "warn" : undefined}>
         <Money assets={hasValue(facility, value) ? value.exitAssets : null} isShort />
@@ -93,12 +93,7 @@ function Ratios({ facts }: { facts: Facts }) {
       {hasLots && (
         <Figure
           label={words.ltv}
-          note={
-            <>
-              {maxLtvBps === 0 ? words.untested : words.ltvNote(percentExactText(maxLtvBps))}
-              {maxLtvBps > BPS && <div style={{ maxWidth: "11rem" }}>{words.ltvAbove}</div>}
-            </>
-          }
+          note={maxLtvBps === 0 ? words.untested : words.ltvNote(percentExactText(maxLtvBps))}
           tone={maxLtvBps > 0 && (ltvBps ?? 0) > maxLtvBps ? "bad" : isOld ? "warn" : undefined}
         >
           {ltvBps === null ? "—" : percentUpText(ltvBps)}
@@ -119,5 +114,12 @@ function Ratios({ facts }: { facts: Facts }) {
         </Figure>
       )}
     </Figures>
+  );
+  if (!hasLots || maxLtvBps <= BPS) return figures;
+  return (
+    <div className="head-figures">
+      {figures}
+      <small>{words.ltvAbove(percentExactText(maxLtvBps))}</small>
+    </div>
   );
 }
