@@ -18,7 +18,7 @@ const NOTES = {
     noEnergy: (count: number) => `${count}基の電力量が未計測のため過大`,
     noActivity: (count: number) => `${count}基の演算負荷が未計測のため過小`,
     sealed: (count: number) => `個別の計測値が非公開の${count}基は、電力量に計測漏れがないか確認できません`,
-    joint: "、",
+    joint: "。",
   },
 };
 

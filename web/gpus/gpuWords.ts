@@ -108,7 +108,7 @@ export const gpuWords = inBoth({
     activity: "演算負荷率",
     engine: "エンジン負荷率",
     energy: "GPU電力量",
-    perMWh: EFFICIENCY_NAME.ja,
+    perMWh: "GPU時間/MWh",
     minutes: (count) => `${count}分`,
     notKnown: "不明",
     sealed: "非公開",

@@ -282,7 +282,7 @@ export const backingWords = inBoth({
     nothing: "なし",
     andRent: (lots) => `ほかに${lots}の賃料`,
     noNewLessee: "新しいリース先なし",
-    noDamages: "リース保証金・前払賃料・損害賠償・別のリース先へのリースは算入せず",
+    noDamages: "リース保証金・前払賃料・賠償・新規リースは除く",
     ofBook: (part) => `減価償却後の価額の${part}`,
     soldFor: (amount, month) => `${month}に${amount}`,
     soldLater: (amount, month) => `${month}までの売却で${amount}`,

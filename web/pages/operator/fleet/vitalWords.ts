@@ -71,7 +71,7 @@ export const vitalWords = withLabels({
     atFloor: "指数連動の賃料は下限単価で計算",
     fixed: (amount) => `固定${amount}`,
     used: (amount) => `従量${amount}（現在まで）`,
-    fee: (isOwn, rate) => `${isOwn ? "運営報酬" : "GPU事業者の運営報酬"}（${rate}）`,
+    fee: (_isOwn, rate) => `運営報酬（${rate}）`,
     direct: (isOwn) => (isOwn ? "受取額" : "GPU事業者へ"),
     withFees: (isOwn) => (isOwn ? "受取額（運営報酬を含む）" : "GPU事業者へ（運営報酬を含む）"),
     left: (isOwn) => (isOwn ? "手元に残る額（概算）" : "GPU事業者の残額（概算）"),
