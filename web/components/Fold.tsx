@@ -4,6 +4,8 @@ import "./fold.css";
 
 interface FoldProps {
   title: ReactNode;
+  /** What is inside, dimmed beside the title. */
+  hint?: string;
   /** The fold stands for a whole part of a page, and forms one card with such folds beside it. */
   isSection?: boolean;
   /** A sentence above the details. */
@@ -15,7 +17,7 @@ interface FoldProps {
 }
 
 /** Details that the visitor can unfold. They are not rendered before that, so they send no requests. */
-export function Fold({ title, lead, isSection = false, isOpen = false, id, children }: FoldProps) {
+export function Fold({ title, hint, lead, isSection = false, isOpen = false, id, children }: FoldProps) {
   const [wasOpened, setOpened] = useState(false);
   return (
     <details
@@ -24,7 +26,15 @@ export function Fold({ title, lead, isSection = false, isOpen = false, id, child
       open={isOpen}
       onToggle={() => setOpened(true)}
     >
-      <summary onClick={() => setOpened(true)}>{title}</summary>
+      <summary onClick={() => setOpened(true)}>
+        {hint === undefined ? (
+          title
+        ) : (
+          <span>
+            {title} <span className="dim fold-hint">{hint}</span>
+          </span>
+        )}
+      </summary>
       {(isOpen || wasOpened) && (
         <div>
           {lead !== undefined && (

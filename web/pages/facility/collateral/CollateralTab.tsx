@@ -107,17 +107,12 @@ function Folds({ facts: { facility, value, language } }: { facts: Facts }) {
       ? []
       : `${trancheName(facility, facility.classes[classIndex]!, language)} ${priceText(exitPriceWad, language)}`,
   );
-  const titled = (title: string, hint: string) => (
-    <span>
-      {title} <span className="dim fold-hint">{hint}</span>
-    </span>
-  );
   return (
     <>
-      <Fold isSection title={titled(words.computed, words.computedHint)}>
+      <Fold isSection title={words.computed} hint={words.computedHint}>
         <ValueSection facility={facility} value={value} />
       </Fold>
-      <Fold isSection title={titled(words.shareValue, prices.join(" · "))}>
+      <Fold isSection title={words.shareValue} hint={prices.join(" · ")}>
         {facility.unwoundAt === null && <QuotesSection facility={facility} />}
         <PricesSection facility={facility} />
       </Fold>
