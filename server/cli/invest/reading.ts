@@ -268,12 +268,8 @@ async function vault(api: ApiClient, { currency }: Options): Promise<VerbResult>
       : "It may hold equity, whose value has no upper bound: others can deposit just before money arrives.",
     ...section(
       "Earnings",
-      ["days", "gain", "as a yearly rate"],
-      earnings.map(({ dayCount, earned }) => [
-        String(dayCount),
-        rate(earned?.gainBps ?? null),
-        rate(earned?.yearlyBps ?? null),
-      ]),
+      ["days", "gain"],
+      earnings.map(({ dayCount, earned }) => [String(dayCount), rate(earned?.gainBps ?? null)]),
     ),
     ...section(
       "Holdings",
