@@ -99,7 +99,7 @@ export function vaultOutlookRoutes(app: Api, sources: Pick<Sources, "vaultOutloo
     {
       schema: {
         operationId: "getVaultOutlook",
-        summary: "What the vault earned in 7 and 30 days, who allocates, and the payments that it expects",
+        summary: "The vault's past prices and gains, who allocates, and the payments that it expects",
         tags: ["vault"],
         querystring: VaultQuerySchema,
         response: answers({ 200: VaultOutlookSchema }, 404),

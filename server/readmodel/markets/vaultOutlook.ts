@@ -50,7 +50,7 @@ export async function outlookFactsOf(view: View, vault: string): Promise<Outlook
 export async function vaultOutlookOf(
   { head, allocators, curators, calendars }: OutlookFacts,
   contracts: Contracts,
-  prices: Pick<VaultPrices, "before">,
+  prices: Pick<VaultPrices, "before" | "listUntil">,
 ): Promise<VaultOutlook> {
   const [now, holdings] = await Promise.all([vaultPriceAt(contracts, head), holdingsNow(contracts, new Map(), head)]);
   const earnings = await inTurn(DAY_COUNTS, async (dayCount) => {
@@ -58,18 +58,23 @@ export async function vaultOutlookOf(
     return { dayCount, earned: now === undefined || then === undefined ? null : earnedBetween(then, now) };
   });
   const expected = new Map<string, bigint>();
-  for (const { facility, classIndex, classToken, shares } of holdings.filter((one) => one.shares !== "0")) {
+  let unscheduledAssets = 0n;
+  for (const { facility, classIndex, classToken, shares, exitAssets } of holdings.filter((one) => one.shares !== "0")) {
     const totalShares = await contracts.classToken(classToken).totalSupply();
+    let isScheduled = false;
     for (const { dueAt, state, classes } of calendars.get(facility) ?? []) {
       const due = classes[classIndex];
       if (state === "Paid" || due === undefined) continue;
       const dueAssets = BigInt(due.interestDueAssets ?? 0) + BigInt(due.principalDueAssets ?? 0);
       expected.set(dueAt, (expected.get(dueAt) ?? 0n) + (dueAssets * BigInt(shares)) / totalShares);
+      isScheduled ||= dueAssets > 0n;
     }
+    if (!isScheduled) unscheduledAssets += BigInt(exitAssets);
   }
   return {
     asOfAt: String(head.time),
     earnings,
+    prices: await prices.listUntil(head.time),
     allocators,
     curators,
     incomeAssets: String(holdings.reduce((sum, { incomeAssets }) => sum + BigInt(incomeAssets), 0n)),
@@ -77,6 +82,7 @@ export async function vaultOutlookOf(
       .filter(([, assets]) => assets > 0n)
       .sort(([a], [b]) => Number(a) - Number(b))
       .map(([dueAt, assets]) => ({ dueAt, assets: String(assets) })),
+    unscheduledAssets: String(unscheduledAssets),
   };
 }
 

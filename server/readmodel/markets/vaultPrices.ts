@@ -4,6 +4,7 @@ import type { BlockRow } from "../../chain/events.ts";
 import { KEPT_COUNT } from "../../chain/follow.ts";
 import { bytes } from "../../store/queries.ts";
 import { DOLLAR, withVault, type VaultPlace } from "../../protocol/currencies.ts";
+import { MAX_PRICE_COUNT, type VaultOutlook } from "../../schemas/vaultOutlook.ts";
 import type { PastPriceOptions } from "../facility/appraisals.ts";
 import { sharePriceWad, holdingsNow } from "./vault.ts";
 
@@ -91,6 +92,25 @@ export function openVaultPrices({ db, view, contractsAfter }: PastPriceOptions, 
       const price = blocks[0] && (await ask(blocks[0]));
       if (price !== undefined) await store(price);
       return price;
+    },
+
+    /** The stored prices up to a time, thinned out to `MAX_PRICE_COUNT`. Each is one look-up in the table's index. */
+    async listUntil(at: bigint): Promise<VaultOutlook["prices"]> {
+      const { rows } = await db.query<{ at: string; exitWad: string | null }>(
+        `with span as (
+           select day_index first_day, ($1::int8 - day_index) / $2 + 1 day_count from vault_prices
+           where coalesce(vault, '') = $3 and price_at <= $4 order by day_index limit 1)
+         select coalesce(price_at, from_day * $5)::text at, exit_wad::text "exitWad"
+         from span cross join generate_series(first_day, $1, day_count) from_day
+         left join lateral (
+           select price_at, exit_wad from vault_prices
+           where day_index >= from_day and day_index < from_day + day_count and coalesce(vault, '') = $3
+             and price_at <= $4
+           order by day_index limit 1) price on true
+         order by from_day`,
+        [at / DAY_SEC, MAX_PRICE_COUNT, vault ?? "", at, DAY_SEC],
+      );
+      return rows;
     },
   };
 }

@@ -448,6 +448,7 @@ export function sampleMoney(): Omit<MoneySources, "reportFacts"> {
       Promise.resolve({
         asOfAt: "1764000000",
         earnings: [],
+        prices: [],
         allocators: [],
         curators: [],
         incomeAssets: "0",

@@ -395,6 +395,12 @@ describe("read model of capital", () => {
       const held = contracts.classToken(token);
       const assets = (dueAssets * (await held.balanceOf(vault))) / (await held.totalSupply());
       expect(outlook.inflows[0]).to.deep.equal({ dueAt: next.dueAt, assets: String(assets) });
+      expect(outlook.unscheduledAssets).to.equal("0");
+      const { exitWad } = await get<exchange.Vault>("/v1/vault");
+      expect(Number(outlook.prices.findLast((one) => one.exitWad !== null)?.exitWad) / +exitWad).to.be.closeTo(
+        1,
+        0.001,
+      );
     });
 
     it("shows batches to all, and requests to who made them", async () => {

@@ -357,6 +357,36 @@ describe("read model of money", () => {
       }
     });
 
+    it("lists its daily prices with their gaps, and no more of them after five years", async () => {
+      const store = await openStoreIn(join(world.folder, "vault-over-years"));
+      try {
+        const options = { db: store.db, view: viewsOf(store), contractsAfter: () => silentContracts };
+        const { listUntil } = openVaultPrices(options);
+        const atNoon = (day: number) => BigInt(day) * DAY_SEC + DAY_SEC / 2n;
+        expect(await listUntil(atNoon(100))).to.deep.equal([]);
+        // The price is the day's number. Another vault has a price on every day, also before the first of this one.
+        await store.db.query(
+          `insert into vault_prices
+           select day, day * 86400::int8 + 43200, case when vault is null then day else 0 end, vault
+           from generate_series(90, 1925) day, (values (null), ($1)) vaults (vault)
+           where vault is not null or (day >= 100 and day <> 101 and day not between 1000 and 1030)`,
+          [facility],
+        );
+        expect(await listUntil(atNoon(103) - 1n)).to.deep.equal([
+          { at: String(atNoon(100)), exitWad: "100" },
+          { at: String(101n * DAY_SEC), exitWad: null },
+          { at: String(atNoon(102)), exitWad: "102" },
+          { at: String(103n * DAY_SEC), exitWad: null },
+        ]);
+        const counts = [279, 280, 1925].map(async (day) => (await listUntil(atNoon(day))).length);
+        expect(await Promise.all(counts)).to.deep.equal([180, 91, 166]);
+        const days = (await listUntil(atNoon(1925))).map(({ exitWad }) => exitWad);
+        expect([days[0], ...days.slice(81, 86), days.at(-1)].join()).to.equal("100,991,,,1031,1035,1915");
+      } finally {
+        await store.close();
+      }
+    });
+
     it("replaces a day's price whose block a re-org has replaced", async () => {
       const store = await openStoreIn(join(world.folder, "vault-after-a-reorg"));
       try {
