@@ -1,7 +1,9 @@
-import { BPS, DAY_SEC } from "../protocol/units.ts";
+import { BPS, DAY_SEC, HOUR_SEC } from "../protocol/units.ts";
 
 // The steps of a batch of redemptions in the vault, by docs/rules/capital.md.
 
+/** How long a request waits at least (contracts/vault/Redemptions.sol). */
+export const BATCH_OPEN_SEC = HOUR_SEC;
 /** A batch takes at most one step in this time. */
 export const BATCH_STEP_SEC = DAY_SEC;
 const STEP_BPS = 100n;

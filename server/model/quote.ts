@@ -5,8 +5,7 @@ import { BPS, WAD, YEAR_SEC } from "../protocol/units.ts";
 import { PRICE_SCALE } from "./market.ts";
 import { yearlyRate } from "./yields.ts";
 
-// Projections from a class's coming payments: the yield at a price, a loan's course over the payment dates, and the
-// day on which the vault can pay a redemption.
+// Projections from a class's coming payments: the yield at a price, and a loan's course over the payment dates.
 
 /** A class now, and what it pays if it follows its schedule. Without a schedule it has no dates. */
 export interface ClassPlan {
@@ -140,27 +139,4 @@ export function loanCourseOf(plan: ClassPlan, loan: Loan): LoanCourse | undefine
     keptFatal: fatal("keptAssets"),
     repaidFatal: fatal("owedAssets"),
   };
-}
-
-/** The money that a vault has now, and what it expects, the earliest first. */
-export interface VaultCash {
-  readonly cashAssets: bigint;
-  readonly inflows: readonly { readonly dueAt: bigint; readonly assets: bigint }[];
-}
-
-/**
- * When a queue that needs this amount is paid in full, but not before `earliestAt`. Null if the schedules never pay it.
- */
-export function paidInFullAt(
-  { cashAssets, inflows }: VaultCash,
-  neededAssets: bigint,
-  earliestAt: bigint,
-): bigint | null {
-  let missingAssets = neededAssets - cashAssets;
-  if (missingAssets <= 0n) return earliestAt;
-  for (const { dueAt, assets } of inflows) {
-    missingAssets -= assets;
-    if (missingAssets <= 0n) return dueAt > earliestAt ? dueAt : earliestAt;
-  }
-  return null;
 }

@@ -486,17 +486,18 @@ describe("investor's story", function () {
   it("puts money into the vault, and has it back two hours later, between two payment dates", async () => {
     const before = await cash();
     await page.goto("/vault");
-    await shown("Earned in 7 days");
+    await shown("What does it earn?");
     await unfoldAll(page);
     await shown("Demo Allocator");
-    expect(await shown("Earned in 7 days")).to.match(
-      /is paid\s+\d+\.\d\d%[^]+default today\s+−\d[^]+7 days\s+\d+\.\d\d%\s*a year[^]+Money back\s+\w{3} \d+, 20\d\d/,
+    expect(await shown("A share has gained")).to.match(
+      /\d\.\d\d%\s+a year, if all rent is paid[^]+−\d[^]+defaults today[^]+money back\?\s+(\w{3} \d+|In an hour or two)\s+for up to[^]+7 days\s+\+0\.\d\d%\s+30 days[^]+Everything[^]+\w{3} \d+, 20\d\d/,
     );
     await field("Amount").fill("5000");
     expect(await act("Deposit")).to.include("Value of your shares");
     await page.getByRole("radiogroup").getByText("Redeem", { exact: true }).click();
     await page.getByRole("button", { name: /^Shares: use all/ }).click();
-    expect(await act("Request redemption")).to.match(/Expected to be paid in full\s+\w{3} \d+, 20\d\d/);
+    const [named] = /Expected to be paid in full\s+\w{3} \d+, 20\d\d/.exec(await shown("Redemption price"))!;
+    expect((await act("Request redemption")).replace(/\s+/g, " ")).to.include(named.replace(/\s+/g, " "));
     await stage.passHours(2);
     await stage.answer();
     await page.goto("/vault");

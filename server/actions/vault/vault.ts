@@ -1,16 +1,19 @@
 import { max } from "../../protocol/bigints.ts";
 import { centOf } from "../../wording/shownAmounts.ts";
-import { BATCH_STEP_SEC, neededStepCount } from "../../model/batch.ts";
+import { BATCH_OPEN_SEC, BATCH_STEP_SEC, neededStepCount } from "../../model/batch.ts";
+import { estimateMoneyBack } from "../../model/moneyBack.ts";
 import { isOlder } from "../../older/marks.ts";
 import { DOLLAR, vaultIn, vaultsOf, withVault, type VaultPlace } from "../../protocol/currencies.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { assetFacts } from "../../wording/refusals/telling.ts";
-import { BPS, HOUR_SEC } from "../../protocol/units.ts";
+import { BPS } from "../../protocol/units.ts";
+import type { Vault } from "../../schemas/exchange.ts";
+import type { VaultOutlook } from "../../schemas/vaultOutlook.ts";
 import { demandEligible } from "../../wording/papers/credential.ts";
 import { chainTimeAt, defineAction, stepOf, type ActionContext, type Plan, type Step } from "../action.ts";
 import { AMOUNT, SHARES } from "../shares/classes.ts";
 import { amountField, optional, wholeField } from "../fields.ts";
-import { amount, change, figureText, sentence, time } from "../figures.ts";
+import { amount, change, figureText, sentence, time, type Text } from "../figures.ts";
 import { demandOpenVault } from "../modules.ts";
 import { folded, leading } from "../ranks.ts";
 import { holdsOf, suspensionWarnings } from "./vaultHolds.ts";
@@ -18,8 +21,6 @@ import { approvalSteps, demandHeld, holdingOf, sharesEffect, unitOf, walletEffec
 
 // An account's actions in the income vault.
 
-/** How long a request waits at least (contracts/vault/Redemptions.sol). */
-export const BATCH_OPEN_SEC = HOUR_SEC;
 /** A deposit is refused if it would give this much fewer shares than were shown. */
 const SLIPPAGE_BPS = 50n;
 
@@ -29,7 +30,7 @@ const WORDS = {
   ownWorth: { en: "Value of your shares", ja: "保有持分の評価額" },
   lossNote: (loss: string) => ({
     en: `If you redeemed right away, you would get ${loss} less than you deposit, because redemptions are valued after haircuts.`,
-    ja: `償還は掛目後の評価額で行われるため、すぐに償還すると、受取額は預入額を${loss}下回ります。`,
+    ja: `償還はヘアカット控除後の評価額で行われるため、すぐに償還すると、受取額は預入額を${loss}下回ります。`,
   }),
   residuals: {
     en: "This vault may hold equity, whose value has no upper bound. Others can gain at your cost by depositing just before money arrives, and its allocator can sell them too cheaply.",
@@ -42,6 +43,13 @@ const WORDS = {
   fillableFrom: { en: "Paid at the earliest", ja: "最短の支払日時" },
   notKnown: { en: "not known yet", ja: "未定" },
   expected: { en: "Expected to be paid in full", ja: "全額支払いの見込み" },
+  unscheduled: { en: "not known: scheduled payments do not cover it", ja: "不明（予定分配金では賄えません）" },
+  noApi: { en: "not known without --api", ja: "不明（--apiの指定が必要です）" },
+  noAnswer: { en: "not known: the portal did not answer", ja: "不明（ポータルが応答しません）" },
+  assumes: {
+    en: "That date assumes that all rent is paid. New deposits can bring it forward. A default, or later requests that join your batch, put it off.",
+    ja: "この見込みは、賃料を全額回収した場合のものです。新たな預入があれば早まることがあり、債務不履行や同じバッチへの後続の申請があれば遅れます。",
+  },
   estimateNote: {
     en: "The price is set when the batch is paid, not now.",
     ja: "償還価格は申請時ではなく、バッチの支払時に確定します。",
@@ -84,6 +92,21 @@ export async function requestsOf({
 /** The shares of these requests that the vault has not paid yet. */
 export function waitingIn(requests: readonly VaultRequest[]): bigint {
   return requests.reduce((sum, { pendingShares }) => sum + pendingShares, 0n);
+}
+
+/** The shares that wait in the batches after the last of these requests that still waits. */
+export async function readLaterShares(
+  { contracts: { vault } }: Pick<ActionContext, "contracts">,
+  requests: readonly VaultRequest[],
+): Promise<bigint> {
+  const last = requests.findLast(({ pendingShares }) => pendingShares > 0n);
+  if (last === undefined) return 0n;
+  let laterShares = 0n;
+  for (let requestId = last.requestId + 1n; ; requestId++) {
+    const { openedAt, heldShares } = await vault.batch(requestId);
+    if (openedAt === 0n) return laterShares;
+    laterShares += heldShares;
+  }
 }
 
 /** A context in which the vault and the settlement token are those of another currency. */
@@ -188,14 +211,27 @@ async function demandCovered({ contracts: { vault } }: ActionContext): Promise<v
   demand(lackingAssets <= maxAssets, "Vault_SeniorsShort", { lackingAssets, maxAssets });
 }
 
-/**
- * Adds shares to the queue; by default all. `paidAt` estimates when a request of this worth is paid in full, for a
- * caller that knows the vault's outlook.
- */
+/** When a new request for these shares is paid in full, or why that is not known. A silent API stops no request. */
+async function readPaidAt({ api }: ActionContext, currency: string, shares: bigint): Promise<bigint | Text> {
+  if (api === undefined) return WORDS.noApi;
+  const search = currency === DOLLAR ? "" : `?${String(new URLSearchParams({ currency }))}`;
+  try {
+    const [vault, outlook] = await Promise.all([
+      api.request<Vault>("GET", `v1/vault${search}`),
+      api.request<VaultOutlook>("GET", `v1/vault/outlook${search}`),
+    ]);
+    const back = estimateMoneyBack(vault, outlook, { addedShares: shares });
+    return typeof back !== "string" ? back.at : back === "unscheduled" ? WORDS.unscheduled : WORDS.notKnown;
+  } catch {
+    return WORDS.noAnswer;
+  }
+}
+
+/** Adds shares to the queue; by default all. `paidAt` says when so many shares are paid in full, or why it cannot. */
 export async function redeemPlan(
   context: ActionContext,
   asked?: bigint,
-  paidAt?: (worthAssets: bigint) => bigint | null,
+  paidAt?: (shares: bigint) => Promise<bigint | Text>,
 ): Promise<Plan> {
   const { account } = context;
   const { vault } = context.contracts;
@@ -219,8 +255,8 @@ export async function redeemPlan(
   const closedAt = (isOlderVault && requestedShares > 0n ? openedAt : nowAt) + BATCH_OPEN_SEC;
   const holds = await holdsOf(context, nowAt);
   const fillableAt = max(closedAt, holds.untilAt) + waitSec;
-  const cashAt = holds.isOpenEnded ? undefined : paidAt?.(exitAssets);
-  const expectedAt = typeof cashAt === "bigint" && cashAt < fillableAt ? fillableAt : cashAt;
+  const expected = paidAt && (holds.isOpenEnded ? WORDS.notKnown : await paidAt(shares));
+  const paidInFullAt = typeof expected === "bigint" ? max(expected, fillableAt) : null;
   return {
     done: sentence("You asked the vault to buy back {0}.", "{0}の償還を申請しました。", amount(shares, held)),
     steps: [await stepOf(WORDS.redeem, vault.requestRedeem.populateTransaction(shares, account, account))],
@@ -232,12 +268,17 @@ export async function redeemPlan(
       ),
       leading({ label: WORDS.worthAtExit, after: amount(exitAssets, context.asset) }),
       { label: WORDS.fillableFrom, after: holds.isOpenEnded ? WORDS.notKnown : time(fillableAt) },
-      ...(expectedAt === undefined
+      ...(expected === undefined
         ? []
-        : [{ label: WORDS.expected, after: expectedAt === null ? null : time(expectedAt) }]),
+        : [{ label: WORDS.expected, after: typeof expected === "bigint" ? time(paidInFullAt!) : expected }]),
     ],
-    warnings: [WORDS.estimateNote, ...holds.warnings, ...(stepCount > 0n ? [WORDS.lowExit] : [])],
-    preview: { askedVaultShares: shares, exitAssets, leftVaultShares: held.units - shares },
+    warnings: [
+      WORDS.estimateNote,
+      ...(paidInFullAt !== null && paidInFullAt > fillableAt + BATCH_OPEN_SEC ? [WORDS.assumes] : []),
+      ...holds.warnings,
+      ...(stepCount > 0n ? [WORDS.lowExit] : []),
+    ],
+    preview: { askedVaultShares: shares, exitAssets, leftVaultShares: held.units - shares, paidInFullAt },
   };
 }
 
@@ -262,7 +303,11 @@ export const redeem = defineAction({
     currency: CURRENCY,
     shares: optional(amountField(SHARES, "number of shares, with decimals", tokenOf("address"))),
   },
-  plan: async (context, { currency, shares }) => await redeemPlan(await inVault(context, currency), shares),
+  api: "optional",
+  async plan(given, { currency, shares }) {
+    const paidAt = (asked: bigint) => readPaidAt(given, vaultIn(given.deployment, currency?.code).code, asked);
+    return await redeemPlan(await inVault(given, currency), shares, paidAt);
+  },
 });
 
 export const cancelRedemption = defineAction({

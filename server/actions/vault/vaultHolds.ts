@@ -13,7 +13,7 @@ const WORDS = {
   }),
   undrawn: (symbol: string) => ({
     en: `The vault holds ${symbol} at par. Your request waits until that facility has ended its draws, up to 31 days after its raise, and the tranche may be worth less then.`,
-    ja: `ボールトは${symbol}を額面で保有しています。申請は、その案件の引き出しが終わるまで（募集終了から最長31日）待機し、その時点で価値が下がっていることがあります。`,
+    ja: `ボールトは${symbol}を額面で保有しています。申請は、その案件の資金の実行が終わるまで（募集終了から最長31日）待機し、その時点で価値が下がっていることがあります。`,
   }),
   inDoubt: (symbol: string) => ({
     en: `${symbol} has no price while its rent or a lot is in doubt. Your request waits until that ends, for example by a payment, a repair or the lot's sale.`,

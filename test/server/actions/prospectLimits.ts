@@ -2,7 +2,7 @@ import type { Plan } from "../../../server/actions/action.ts";
 import { figureText } from "../../../server/actions/figures.ts";
 import { lendingWarnings } from "../../../server/actions/lending/lendingRisks.ts";
 import { movesPlan, type Move } from "../../../server/actions/lending/markets.ts";
-import { readDeposit, readTranche, readVault } from "../../../server/actions/shares/prospects.ts";
+import { readDeposit, readTranche, readVault, readVaultProspects } from "../../../server/actions/shares/prospects.ts";
 import { withReturns } from "../../../server/actions/shares/returns.ts";
 import { withYieldToWorst } from "../../../server/actions/shares/yieldToWorst.ts";
 import { PRICE_SCALE } from "../../../server/model/market.ts";
@@ -278,6 +278,10 @@ describe("the yield and the loss that a preview names", () => {
     checkVault("count a vault's cash too", {}, "500, 3000");
     checkVault("are unknown if one of its tranches has no usable price", holding("1"), "null, null");
     checkVault("leave out a tranche that it has sold", holding("0"), "0, 0");
+    checkOf(async (api) => {
+      const { investedYieldBps, downturnBps, tranches } = await readVaultProspects(api, undefined);
+      return [investedYieldBps, downturnBps, tranches[0]!.downturnBps];
+    })("give a vault's yield without its cash, and its loss in a downturn with it", {}, "1000, 4000, 8000");
     const checkDeposit = checkOf((api) => readDeposit(api, MARKET.id));
     checkDeposit("are a deposit's part of the market's loss", {}, "400, 1530");
     checkDeposit("are unknown in a stranger's market", { portal: { market: { isInDeployment: false } } }, "null, null");

@@ -1,6 +1,6 @@
 import { buyClaim } from "../../../server/actions/vault/vaultClaim.ts";
-import { cancelRedemption, deposit, redeemPlan, take } from "../../../server/actions/vault/vault.ts";
-import { time } from "../../../server/actions/figures.ts";
+import { cancelRedemption, deposit, redeem, redeemPlan, take } from "../../../server/actions/vault/vault.ts";
+import { time, type Text } from "../../../server/actions/figures.ts";
 import { RAY } from "../../../server/protocol/units.ts";
 import {
   DAY,
@@ -108,7 +108,7 @@ describe("the limits of a vault's preview", () => {
     };
     const WAITS = { "59 minutes": HOUR - 60n, "an hour": HOUR, "a day": DAY, "25 hours": DAY + HOUR };
     const check = casesOf(usual, async ({ context, answers }) => {
-      const plan = await redeemPlan(context, answers["shares"] as bigint | undefined, () => NOW + DAY);
+      const plan = await redeemPlan(context, answers["shares"] as bigint | undefined, () => Promise.resolve(NOW + DAY));
       const waits = plan.effects.flatMap(({ after }) => {
         const text = (figure: unknown) =>
           JSON.stringify(figure, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
@@ -144,6 +144,23 @@ describe("the limits of a vault's preview", () => {
       { "valuation.exitPriceWad": refused("Valuation_RentInDoubt") },
       `${ASKED}, doubt`,
     );
+
+    const checkEstimate = casesOf(usual, async ({ context }) => {
+      const { effects, steps } = await redeem.plan(context, {});
+      return [steps.length, (effects.at(-1)!.after as Text).en];
+    });
+    const answering = (vault: object) => ({
+      api: { request: () => Promise.resolve({ ...vault, asOfAt: String(NOW), incomeAssets: "0", inflows: [] }) },
+    });
+    const invested = { isUsable: true, totalShares: "100", exitAssets: "100", cashAssets: "0", pendingShares: "0" };
+    checkEstimate("says that the month needs an API", {}, "1, not known without --api");
+    checkEstimate(
+      "makes the request although the API fails",
+      { api: { request: () => Promise.reject(new Error("down")) } },
+      "1, not known: the portal did not answer",
+    );
+    checkEstimate("says that no schedule pays it", answering(invested), /^1, not known: scheduled payments/);
+    checkEstimate("names no month without a valid value", answering({ isUsable: false }), "1, not known yet");
   });
 
   describe("for requests", () => {

@@ -65,7 +65,7 @@ const FIELDS: Readonly<Record<string, readonly [string, string?]>> = {
   positions: ["account cashAssets classes decimals markets vault"],
   "deposit --dry-run": ["decimals dryRun preview transactionCount", "exitAssets gotVaultShares paidAssets"],
   deposit: [SENT, "exitAssets gotVaultShares paidAssets"],
-  redeem: [SENT, "askedVaultShares exitAssets leftVaultShares"],
+  redeem: [SENT, "askedVaultShares exitAssets leftVaultShares paidInFullAt"],
   "cancel-redemption": [SENT, "gotVaultShares"],
   take: [SENT, "filledVaultShares gotAssets"],
   order: [`${SENT} file isForBook orderHash`, "assets expiresAt maxAccruedAssets pricePerShareWad shares side token"],

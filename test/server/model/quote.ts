@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { PRICE_SCALE } from "../../../server/model/market.ts";
-import { loanCourseOf, paidInFullAt, quoteOfClean, quoteOfDirty, type ClassPlan } from "../../../server/model/quote.ts";
+import { loanCourseOf, quoteOfClean, quoteOfDirty, type ClassPlan } from "../../../server/model/quote.ts";
 import { WAD, YEAR_SEC } from "../../../server/protocol/units.ts";
 
 const hundredths = (count: bigint) => (WAD * count) / 100n;
@@ -62,14 +62,5 @@ describe("a loan over the coming payment dates", () => {
   it("is first repaid from the income that waits, and has no course without a debt", () => {
     expect(courseOf({ incomeAssets: 40_000n }).repayments.map((one) => one.repaidAssets)).to.deep.equal([10_000n]);
     expect(courseOf({ owedAssets: 0n })).to.equal(undefined);
-  });
-});
-
-describe("the day on which the vault pays a queue", () => {
-  it("is the earliest day if it has the cash, or else the payment date that brings enough", () => {
-    const cash = { cashAssets: 100n, inflows: [50n, 80n].map((dueAt) => ({ dueAt, assets: 30n })) };
-    const days = [100n, 101n, 160n, 161n].map((needed) => paidInFullAt(cash, needed, 7n));
-    expect(days).to.deep.equal([7n, 50n, 80n, null]);
-    expect(paidInFullAt(cash, 101n, 60n)).to.equal(60n);
   });
 });

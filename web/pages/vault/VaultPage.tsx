@@ -1,58 +1,55 @@
-import { Alert, Grid, SegmentedControl, Stack, Text } from "@mantine/core";
-import { useState } from "react";
+import { Badge, SegmentedControl } from "@mantine/core";
 import { useSearchParams } from "wouter";
-import { cancelRedemption, deposit, inVault, redeem, redeemPlan, take } from "../../../server/actions/vault/vault.ts";
-import type { Vault } from "../../../server/schemas/exchange.ts";
+import { convertToAssets } from "../../../server/model/moneyBack.ts";
+import { sum } from "../../../server/protocol/bigints.ts";
 import { DOLLAR } from "../../../server/protocol/currencies.ts";
-import { ActionButton } from "../../action/action.tsx";
-import { planned } from "../../action/planned.tsx";
-import { useAnswer } from "../../api/api.tsx";
-import { AddressText } from "../../components/AddressText.tsx";
-import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
-import { Fact } from "../../components/Fact.tsx";
-import { Hint } from "../../components/Hint.tsx";
-import { clearing } from "../../components/clearing.ts";
-import { DataTable } from "../../components/DataTable.tsx";
+import type { Vault, VaultHolding } from "../../../server/schemas/exchange.ts";
+import { useAnswer, useWholeList, type Answer } from "../../api/api.tsx";
+import { useModules } from "../../api/modules.ts";
+import { Amount } from "../../components/Amount.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
-import { Fold } from "../../components/Fold.tsx";
-import { IfOpen } from "../../components/IfOpen.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
-import { Section } from "../../components/Section.tsx";
 import { Answered, Loading } from "../../components/States.tsx";
-import { When } from "../../components/When.tsx";
-import { TryRole } from "../../demo/TryRole.tsx";
-import { percentText } from "../../format.ts";
-import { useLanguage, useWords } from "../../language.tsx";
+import { percentText, priceText } from "../../format.ts";
+import { useWords } from "../../language.tsx";
 import { useOwn } from "../../own.ts";
-import { useAmountText } from "../../signs.tsx";
-import { useWallet } from "../../wallet/wallet.tsx";
-import { vaultWords } from "./vaultWords.ts";
-import {
-  isShort,
-  moneyBackAt,
-  ownVault,
-  useVaultFormatter,
-  useVaultQuery,
-  type OwnVault,
-  type VaultFormatter,
-} from "./vaultFormatter.tsx";
+import { HoldingsSection } from "./HoldingsSection.tsx";
+import { OwnCard } from "./OwnCard.tsx";
+import { PriceSection } from "./PriceSection.tsx";
+import { QueueFold } from "./QueueFold.tsx";
+import { useVaultProspects } from "./useVaultProspects.ts";
+import { VaultAnswers } from "./VaultAnswers.tsx";
+import { VaultForm } from "./VaultForm.tsx";
+import { findPartBps, isShort, ownVault, useVaultFormatter, useVaultQuery } from "./vaultFormatter.tsx";
 import { VaultHolds } from "./VaultHolds.tsx";
-import { VaultLists } from "./VaultLists.tsx";
-import { VaultOffices, VaultRecord } from "./VaultRecord.tsx";
+import { VaultOffers } from "./VaultOffers.tsx";
+import { VaultRules } from "./VaultRules.tsx";
+import { vaultWords } from "./vaultWords.ts";
+import { WaitsSection } from "./WaitsSection.tsx";
+import "./vault.css";
 
-/** The income vault: what it earned, its two prices, the visitor's shares, the queue and the holdings. */
+/** The income vault: its size, what it earns and can lose, its price over time, and when money comes back. */
 export default function VaultPage() {
   const words = useWords(vaultWords);
   const asked = useVaultQuery();
   const [, setSearch] = useSearchParams();
   const others = useAnswer("/v1/deployment").data?.vaults ?? [];
   const answer = useAnswer("/v1/vault", asked);
+  const holdings = useWholeList("/v1/vault/holdings", "after", asked);
+  const held = holdings.data?.filter(({ shares }) => shares !== "0");
+  const vault = answer.data;
   return (
     <>
       <PageHead
         title={words.title}
-        lead={answer.data?.isSeniorOnly === true ? `${words.lead} ${words.seniorsOnly}` : words.lead}
-        actions={answer.data && <AddressText value={answer.data.address} />}
+        badge={vault && <OpenBadge vault={vault} />}
+        lead={
+          <span className="dim">
+            {vault?.isSeniorOnly === true ? words.leadOfSeniors : words.lead}{" "}
+            {held && <b>{words.holdsCount(held.length)}</b>}
+          </span>
+        }
+        figures={vault && <HeadFigures vault={vault} held={held} />}
       />
       {others.length > 0 && (
         <SegmentedControl
@@ -64,212 +61,82 @@ export default function VaultPage() {
         />
       )}
       <Answered of={answer} loading={<Loading lineCount={6} />}>
-        {(vault) => <Whole key={vault.address} vault={vault} />}
+        {(shown) => <Whole key={shown.address} vault={shown} holdings={holdings} />}
       </Answered>
     </>
   );
 }
 
-function Whole({ vault }: { vault: Vault }) {
+function OpenBadge({ vault }: { vault: Vault }) {
+  const words = useWords(vaultWords);
+  const isOpen = useModules().isOpen("vault") && !vault.isPaused && vault.isUsable && !isShort(vault);
+  return (
+    <Badge color={isOpen ? "green" : "yellow"} className="badge">
+      {isOpen ? words.isOpen : words.isClosed}
+    </Badge>
+  );
+}
+
+function HeadFigures({ vault, held }: { vault: Vault; held: VaultHolding[] | undefined }) {
+  const { words, language, coin, brief } = useVaultFormatter(vault);
+  const waitingAssets = convertToAssets(vault, BigInt(vault.pendingShares));
+  const part = (assets: bigint, digitCount: number) => percentText(findPartBps(vault, assets), language, digitCount);
+  return (
+    <Figures>
+      <Figure
+        label={words.size}
+        note={held && words.invested(part(sum(held.map(({ exitAssets }) => BigInt(exitAssets))), 0))}
+      >
+        <Amount assets={vault.exitAssets} {...coin} digitCount={0} />
+      </Figure>
+      <Figure
+        label={words.sharePrice}
+        note={vault.isUsable ? words.noFee : words.unusable}
+        tone={vault.isUsable ? undefined : "warn"}
+      >
+        {priceText(vault.exitWad, language)}
+      </Figure>
+      <Figure label={words.leaving} note={words.ofVault(part(waitingAssets, 1))}>
+        {brief(waitingAssets)}
+      </Figure>
+    </Figures>
+  );
+}
+
+function Whole({ vault, holdings }: { vault: Vault; holdings: Answer<VaultHolding[]> }) {
   const formatter = useVaultFormatter(vault);
-  const { words } = formatter;
-  const { steps } = vault;
-  const { account } = useWallet();
+  const outlook = useAnswer("/v1/vault/outlook", useVaultQuery());
+  const prospects = useVaultProspects(vault);
   const own = useOwn(["vault", vault.address], (chain) => ownVault(chain, formatter.place));
+  const shown = { formatter, own, outlook: outlook.data };
   return (
     <>
       <VaultHolds formatter={formatter} />
-      {steps !== undefined && steps.neededStepCount > 0 && <LowExit steps={steps} formatter={formatter} />}
-      <Grid columnGap={24} rowGap={0}>
-        <Grid.Col span={{ base: 12, md: 8 }}>
-          <VaultRecord formatter={formatter} />
-          {own !== undefined && (own.shares > 0n || own.requests.length > 0) && (
-            <Section title={words.own}>
-              <Own own={own} formatter={formatter} />
-            </Section>
-          )}
-        </Grid.Col>
-        <Grid.Col span={{ base: 12, md: 4 }}>
-          <Stack className="section card">
-            <Forms own={own} vault={vault} formatter={formatter} />
-            {account === undefined && <small>{words.connect}</small>}
-            {account === undefined && <TryRole of="investor" variant="default" />}
-          </Stack>
-        </Grid.Col>
-      </Grid>
-      <VaultLists formatter={formatter} />
-      <Totals vault={vault} formatter={formatter} />
-      {formatter.outlook !== undefined && <VaultOffices outlook={formatter.outlook} formatter={formatter} />}
-    </>
-  );
-}
-
-/** Why requests wait, and how long a redeemer has to cancel. */
-function LowExit({ steps, formatter }: { steps: NonNullable<Vault["steps"]>; formatter: VaultFormatter }) {
-  const { words, price } = formatter;
-  return (
-    <Alert color="yellow" mb="md">
-      <Text size="sm" mb="xs">
-        {words.lowExit}
-      </Text>
-      <dl className="facts">
-        <Fact label={words.leastPrice}>{price(steps.leastWad)}</Fact>
-        <Fact label={words.steps}>
-          {words.stepsOf(Math.min(steps.stepCount, steps.neededStepCount), steps.neededStepCount)}
-        </Fact>
-        <Fact label={words.nextStep}>
-          <When at={steps.nextStepAt} isLocal />
-        </Fact>
-      </dl>
-    </Alert>
-  );
-}
-
-function Totals({ vault, formatter }: { vault: Vault; formatter: VaultFormatter }) {
-  const { words, coin, cash, price } = formatter;
-  const { language } = useLanguage();
-  const [exitWad, entryWad] = [BigInt(vault.exitWad), BigInt(vault.entryWad)];
-  const gapBps = entryWad === 0n ? 0n : ((entryWad - exitWad) * 10_000n) / entryWad;
-  const text = useAmountText(coin);
-  const waitingAssets =
-    vault.totalShares === "0"
-      ? 0n
-      : (BigInt(vault.pendingShares) * BigInt(vault.exitAssets)) / BigInt(vault.totalShares);
-  return (
-    <Fold title={words.totals} isSection>
-      <Figures perRow={3}>
-        <Figure label={words.exitPrice} note={words.exitNote}>
-          {price(vault.exitWad)}
-        </Figure>
-        <Figure label={words.entryPrice} note={words.entryNote}>
-          {price(vault.entryWad)}
-        </Figure>
-        <Figure label={words.gap} note={words.gapNote}>
-          {percentText(gapBps, language)}
-        </Figure>
-        <Figure label={words.worth}>{cash(BigInt(vault.exitAssets))}</Figure>
-        <Figure label={words.cash} note={words.freeNote(text(BigInt(vault.freeAssets)))}>
-          {cash(BigInt(vault.cashAssets))}
-        </Figure>
-        <Figure label={words.waiting} note={words.waitingNote(text(waitingAssets))}>
-          {formatter.shares(BigInt(vault.pendingShares))}
-        </Figure>
-      </Figures>
-    </Fold>
-  );
-}
-
-function Own({ own, formatter }: { own: OwnVault; formatter: VaultFormatter }) {
-  const { words, field, vault, place, cash, shares } = formatter;
-  return (
-    <Stack>
-      <dl className="facts">
-        {own.shares > 0n && (
-          <>
-            <Fact label={field.yourShares(vault.symbol)}>{shares(own.shares)}</Fact>
-            <Fact label={words.ownWorth}>{cash(own.worthAssets)}</Fact>
-          </>
-        )}
-        <Fact label={field.inWallet(formatter.coin.unit)}>{cash(own.cashAssets)}</Fact>
-        {own.claimableShares > 0n && <Fact label={words.claimable}>{cash(own.claimableAssets)}</Fact>}
-        {own.requests.some(({ pendingShares }) => pendingShares > 0n) && (
-          <Fact label={words.expected}>
-            <When at={moneyBackAt(formatter, 0n)} isLocal />
-          </Fact>
-        )}
-      </dl>
-      {own.claimableShares > 0n && (
-        <ActionButton
-          action={planned(take.title, (context) => take.plan(context, { currency: place }))}
-          size="sm"
-          style={{ alignSelf: "flex-end" }}
-        >
-          {words.claim}
-        </ActionButton>
-      )}
-      {own.requests.length > 0 && (
-        <DataTable
-          caption={words.requests}
-          rows={own.requests}
-          rowKey={({ requestId }) => String(requestId)}
-          columns={[
-            { title: words.request, cell: ({ requestId }) => `#${String(requestId)}` },
-            { title: words.pending, isFigure: true, cell: (one) => shares(one.pendingShares) },
-            { title: words.claimable, isFigure: true, cell: (one) => shares(one.claimableShares) },
-            {
-              title: "",
-              isFigure: true,
-              cell: (one) =>
-                one.pendingShares + one.cancelledShares > 0n && (
-                  <ActionButton
-                    action={planned(cancelRedemption.title, (context) =>
-                      cancelRedemption.plan(context, { currency: place, request: one.requestId }),
-                    )}
-                    size="xs"
-                    variant="default"
-                  >
-                    {one.pendingShares > 0n ? words.cancel : words.takeBack}
-                  </ActionButton>
-                ),
-            },
-          ]}
-        />
-      )}
-    </Stack>
-  );
-}
-
-function Forms({ own, vault, formatter }: { own: OwnVault | undefined; vault: Vault; formatter: VaultFormatter }) {
-  const { words, coin, place, price } = formatter;
-  const [isIn, setIn] = useState(true);
-  const assets = useAmountInput(coin.decimalCount);
-  const shares = useAmountInput(vault.shareDecimalCount);
-  const depositing = planned(deposit.title, (context) =>
-    deposit.plan(context, { currency: place, amount: assets.units ?? 0n }),
-  );
-  const redeeming = planned(
-    redeem.title,
-    async (context) =>
-      await redeemPlan(await inVault(context, place), shares.units ?? 0n, (worthAssets) =>
-        moneyBackAt(formatter, worthAssets),
-      ),
-  );
-  return (
-    <Stack>
-      <SegmentedControl
-        fullWidth
-        aria-label={words.title}
-        value={isIn ? "in" : "out"}
-        onChange={(value) => setIn(value === "in")}
-        data={[
-          { value: "in", label: words.in },
-          { value: "out", label: words.out },
-        ]}
-      />
-      <Hint>{isIn ? words.depositLead : words.redeemLead}</Hint>
-      <dl className="facts">
-        <Fact label={isIn ? words.entryPrice : words.exitPrice}>{price(isIn ? vault.entryWad : vault.exitWad)}</Fact>
-      </dl>
-      {isIn ? (
-        <IfOpen module="vault">
-          <AmountField isLarge label={words.amount} input={assets} unit={coin.unit} most={own?.cashAssets} />
-          <ActionButton
-            action={clearing(depositing, assets)}
-            disabled={assets.units === undefined || vault.isPaused || isShort(vault)}
-            fullWidth
-            size="md"
-          >
-            {words.deposit}
-          </ActionButton>
-        </IfOpen>
+      <VaultOffers holdings={holdings.data ?? []} formatter={formatter} />
+      {prospects === undefined || outlook.isLoading || holdings.isLoading ? (
+        <Loading lineCount={6} />
       ) : (
-        <>
-          <AmountField isLarge label={words.sharesLabel} input={shares} unit={vault.symbol} most={own?.shares} />
-          <ActionButton action={clearing(redeeming, shares)} disabled={shares.units === undefined} fullWidth size="md">
-            {words.redeem}
-          </ActionButton>
-        </>
+        <VaultAnswers {...shown} prospects={prospects} holdings={holdings.data ?? []} />
       )}
-    </Stack>
+      <div className="vault-columns section">
+        <div>
+          <Answered of={outlook}>
+            {(known) => (
+              <>
+                <PriceSection formatter={formatter} outlook={known} />
+                {vault.totalShares !== "0" && <WaitsSection {...shown} outlook={known} />}
+              </>
+            )}
+          </Answered>
+        </div>
+        <div>
+          <VaultForm {...shown} />
+          {own !== undefined && (own.shares > 0n || own.requests.length > 0) && <OwnCard {...shown} own={own} />}
+        </div>
+      </div>
+      <HoldingsSection formatter={formatter} holdings={holdings} prospects={prospects} />
+      <QueueFold formatter={formatter} />
+      <VaultRules formatter={formatter} outlook={outlook.data} />
+    </>
   );
 }

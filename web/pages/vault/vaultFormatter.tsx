@@ -1,18 +1,16 @@
 import { useMemo, type ReactNode } from "react";
 import { useSearchParams } from "wouter";
-import { BATCH_OPEN_SEC, requestsOf, type VaultRequest } from "../../../server/actions/vault/vault.ts";
-import { BATCH_STEP_SEC } from "../../../server/model/batch.ts";
-import { paidInFullAt } from "../../../server/model/quote.ts";
+import { readLaterShares, requestsOf, type VaultRequest } from "../../../server/actions/vault/vault.ts";
+import { sum } from "../../../server/protocol/bigints.ts";
 import type { Vault } from "../../../server/schemas/exchange.ts";
-import type { VaultOutlook } from "../../../server/schemas/vaultOutlook.ts";
 import { DOLLAR, withVault, type VaultPlace } from "../../../server/protocol/currencies.ts";
-import { useAnswer } from "../../api/api.tsx";
 import type { Chain } from "../../wallet/chain.ts";
 import { useCoins } from "../../api/coins.ts";
 import type { MoneyUnit } from "../../components/Money.tsx";
 import { Amount } from "../../components/Amount.tsx";
-import { useWords } from "../../language.tsx";
-import { fieldWords } from "../../words/field.ts";
+import { splitAmount } from "../../format.ts";
+import { useLanguage, useWords, type Language } from "../../language.tsx";
+import { useSigns } from "../../signs.tsx";
 import { vaultWords } from "./vaultWords.ts";
 
 const WAD_DECIMALS = 18;
@@ -20,11 +18,12 @@ const WAD_DECIMALS = 18;
 /** The texts and formats that the vault's components and actions use. */
 export interface VaultFormatter {
   words: (typeof vaultWords)["en"];
-  field: (typeof fieldWords)["en"];
+  language: Language;
   coin: MoneyUnit;
   vault: Vault;
   place: VaultPlace;
-  outlook: VaultOutlook | undefined;
+  /** An amount without the token's symbol, by default in whole units unless it is small. */
+  brief: (assets: bigint, digitCount?: number) => string;
   cash: (assets: bigint) => ReactNode;
   shares: (shares: bigint) => ReactNode;
   price: (wad: string) => ReactNode;
@@ -39,58 +38,47 @@ export function useVaultQuery() {
 /** The texts and formats for a vault. */
 export function useVaultFormatter(vault: Vault): VaultFormatter {
   const words = useWords(vaultWords) as VaultFormatter["words"];
-  const field = useWords(fieldWords) as VaultFormatter["field"];
+  const { language } = useLanguage();
   const coin = useCoins().coinOf(vault.asset);
-  const asked = useVaultQuery();
-  const { currency: code = DOLLAR } = asked.query;
-  const outlook = useAnswer("/v1/vault/outlook", asked).data;
+  const signs = useSigns();
+  const { currency: code = DOLLAR } = useVaultQuery().query;
   return useMemo(
     () => ({
       words,
-      field,
+      language,
       coin,
       vault,
       place: { code, address: vault.address, asset: vault.asset },
-      outlook,
+      brief: (assets, digitCount = countDigits(assets, coin)) => splitAmount(assets, coin, signs, digitCount)[0],
       cash: (assets) => <Amount assets={assets} decimalCount={coin.decimalCount} unit={coin.unit} />,
       shares: (shares) => <Amount assets={shares} decimalCount={vault.shareDecimalCount} unit={vault.symbol} />,
       price: (wad) => <Amount assets={wad} decimalCount={WAD_DECIMALS} unit={coin.unit} digitCount={4} />,
     }),
-    [words, field, coin, vault, code, outlook],
+    [words, language, coin, signs, vault, code],
   );
 }
 
-/**
- * When the queue and a further request worth `addedAssets` are paid in full, from cash and from what the vault's classes
- * pay by their schedules, after a suspension and the steps that the batch needs. Null if that is not known, as before the
- * draws of a class.
- */
-export function moneyBackAt({ vault, outlook }: VaultFormatter, addedAssets: bigint): bigint | null {
-  if (outlook === undefined || vault.totalShares === "0" || (vault.undrawnClassTokens ?? []).length > 0) return null;
-  const waitingAssets = (BigInt(vault.pendingShares) * BigInt(vault.exitAssets)) / BigInt(vault.totalShares);
-  const cash = {
-    cashAssets: BigInt(vault.cashAssets) + BigInt(outlook.incomeAssets),
-    inflows: outlook.inflows.map(({ dueAt, assets }) => ({ dueAt: BigInt(dueAt), assets: BigInt(assets) })),
-  };
-  const isNew = addedAssets > 0n || vault.fillableAt === null;
-  const resumesAt = BigInt(vault.suspendedUntilAt ?? 0);
-  const unsuspended = (at: bigint) => (at > resumesAt ? at : resumesAt);
-  const closesAt = unsuspended(isNew ? BigInt(outlook.asOfAt) + BATCH_OPEN_SEC : BigInt(vault.fillableAt ?? 0));
-  const { stepCount = 0, neededStepCount = 0, nextStepAt = null } = vault.steps ?? {};
-  const leftCount = neededStepCount - (isNew ? 0 : stepCount);
-  const firstStepAt = isNew || nextStepAt === null ? closesAt : unsuspended(BigInt(nextStepAt));
-  const earliestAt = leftCount > 0 ? firstStepAt + BigInt(leftCount - 1) * BATCH_STEP_SEC : closesAt;
-  return paidInFullAt(cash, waitingAssets + addedAssets, earliestAt);
+/** The decimals of a brief amount: cents only below 100. */
+export function countDigits(assets: bigint, { decimalCount }: MoneyUnit): number {
+  return assets > 0n && assets < 100n * 10n ** BigInt(decimalCount) ? 2 : 0;
+}
+
+/** A part of the vault's value in basis points. */
+export function findPartBps({ exitAssets }: Vault, assets: bigint): number {
+  return exitAssets === "0" ? 0 : Number((assets * 10_000n) / BigInt(exitAssets));
 }
 
 /** An account's shares and requests in the vault, and its wallet's balance. */
 export interface OwnVault {
   cashAssets: bigint;
   shares: bigint;
+  /** Of these shares and those in the queue, which gain and lose alike. */
   worthAssets: bigint;
   claimableShares: bigint;
   claimableAssets: bigint;
   requests: VaultRequest[];
+  /** The shares that wait behind its requests. */
+  laterShares: bigint;
 }
 
 /** Reads the account's shares, requests and balance at the newest block. */
@@ -104,14 +92,12 @@ export async function ownVault({ contracts: usual, account }: Chain, place: Vaul
     vault.maxWithdraw(account),
     requestsOf({ contracts, account }),
   ]);
-  return {
-    cashAssets,
-    shares,
-    claimableShares,
-    claimableAssets,
-    worthAssets: await vault.convertToAssets(shares),
-    requests,
-  };
+  const queuedShares = sum(requests.map((one) => one.pendingShares + one.cancelledShares));
+  const [worthAssets, laterShares] = await Promise.all([
+    vault.convertToAssets(shares + queuedShares),
+    readLaterShares({ contracts }, requests),
+  ]);
+  return { cashAssets, shares, claimableShares, claimableAssets, worthAssets, requests, laterShares };
 }
 
 /** Whether the senior classes lack so much that the vault takes no deposit. */

@@ -1,0 +1,89 @@
+import type { CSSProperties } from "react";
+import type { VaultOutlook } from "../../../server/schemas/vaultOutlook.ts";
+import { Figure, Figures } from "../../components/Figure.tsx";
+import { Hint } from "../../components/Hint.tsx";
+import { Section } from "../../components/Section.tsx";
+import { dateText, numberText, percentText, priceText } from "../../format.ts";
+import { placePrices, type PriceLines, type PricePoint } from "./priceLines.ts";
+import type { VaultFormatter } from "./vaultFormatter.tsx";
+
+/** Over a longer time, a day needs its year. */
+const SHORT_SEC = 300 * 86_400;
+
+interface PriceProps {
+  formatter: VaultFormatter;
+  outlook: VaultOutlook;
+}
+
+/** A share's price over time, and its gains as they were. They are not annualised, because months differ in length. */
+export function PriceSection({ formatter, outlook }: PriceProps) {
+  const { words, language, vault } = formatter;
+  const isValued = vault.isUsable && vault.totalShares !== "0";
+  const lines = placePrices([...outlook.prices, { at: outlook.asOfAt, exitWad: isValued ? vault.exitWad : null }]);
+  const first = lines?.labelled[0];
+  let title = words.priceOverTime;
+  if (isValued && first !== undefined && first.exitWad !== "0") {
+    const gainBps = Math.round((Number(vault.exitWad) / Number(first.exitWad) - 1) * 10_000);
+    const toTitle = gainBps < 0 ? words.fell : words.gained;
+    title = toTitle(percentText(Math.abs(gainBps), language), dateText(first.at, language));
+  }
+  const gains = (
+    <Figures>
+      {outlook.earnings.map(({ dayCount, earned }) => (
+        <Figure
+          key={dayCount}
+          label={words.inDays(dayCount)}
+          tone={earned !== null && earned.gainBps < 0 ? "bad" : undefined}
+          isText={earned === null}
+        >
+          {earned === null ? words.unknown : (earned.gainBps > 0 ? "+" : "") + percentText(earned.gainBps, language)}
+        </Figure>
+      ))}
+    </Figures>
+  );
+  return (
+    <Section title={title} lead={words.priceLead} actions={gains} className="vault-price">
+      {lines ? <PriceChart formatter={formatter} outlook={outlook} lines={lines} /> : <Hint>{words.noPrices}</Hint>}
+    </Section>
+  );
+}
+
+const toPath = (points: readonly PricePoint[]) => `M${points.map(({ x, y }) => `${x} ${y}`).join("L")}`;
+const toPlace = ({ x = 0, y }: { x?: number; y: number }) => ({ "--x": `${x}%`, "--y": `${y}%` }) as CSSProperties;
+
+function PriceChart({ formatter: { words, language }, outlook, lines }: PriceProps & { lines: PriceLines }) {
+  const { levels, digitCount, runs, falls, labelled } = lines;
+  const [first, last] = [labelled[0]!, labelled.at(-1)!];
+  const toPrice = ({ exitWad }: PricePoint) => priceText(exitWad, language);
+  const toDay = ({ at }: PricePoint) =>
+    at === outlook.asOfAt
+      ? words.today
+      : dateText(at, language, at === first.at || +last.at - +first.at > SHORT_SEC ? "date" : "day");
+  const [from, until] = [dateText(first.at, language), dateText(last.at, language)];
+  return (
+    <div className="vault-chart" role="img" aria-label={words.priceCourse(toPrice(first), from, toPrice(last), until)}>
+      {levels.map((level) => (
+        <div key={level.price} className="vault-level" style={toPlace(level)}>
+          <span>{numberText(level.price, language, digitCount)}</span>
+        </div>
+      ))}
+      <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
+        <path data-line="area" d={runs.map((run) => `${toPath(run)}V100H${run[0]!.x}z`).join("")} />
+        {/* The last step has no length, so that a single price between two gaps shows as a dot. */}
+        <path data-line="price" d={runs.map((run) => `${toPath(run)}h0`).join("")} />
+        <path data-line="fall" d={falls.map(toPath).join("")} />
+      </svg>
+      {labelled.map((point) => (
+        <div
+          key={point.at}
+          className="vault-point"
+          data-end={point === first ? "first" : point === last ? "last" : undefined}
+          style={toPlace(point)}
+        >
+          <b>{toPrice(point)}</b>
+          <span>{toDay(point)}</span>
+        </div>
+      ))}
+    </div>
+  );
+}
