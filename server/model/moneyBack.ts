@@ -47,8 +47,8 @@ export function estimateMoneyBack(vault: Vault, outlook: VaultOutlook, asked: As
 }
 
 /**
- * Waiting shares keep earning, so the queue needs more than it is worth today. It takes all cash until the shares that
- * stay are worth as much as the classes that are left. So this follows the part of the vault that belongs to those.
+ * Waiting shares keep earning, so the queue needs more than it is worth today. Each payment to the queue raises the
+ * part of the vault that belongs to the shares that stay. The queue is paid once that part covers all that is not cash.
  */
 function findLastFill(vault: Vault, outlook: VaultOutlook, waitingShares: bigint): MoneyBack | undefined {
   const [cashAssets, waitingAssets] = [countCash(vault, outlook), convertToAssets(vault, waitingShares)];

@@ -490,7 +490,7 @@ describe("investor's story", function () {
     await unfoldAll(page);
     await shown("Demo Allocator");
     expect(await shown("A share has gained")).to.match(
-      /\d\.\d\d%\s+a year, if all rent is paid[^]+−\d[^]+defaults today[^]+money back\?\s+(\w{3} \d+|In an hour or two)\s+for up to[^]+7 days\s+\+0\.\d\d%\s+30 days[^]+Everything[^]+\w{3} \d+, 20\d\d/,
+      /\d\.\d\d%\s+a year, if all rent is paid[^]+−\d[^]+defaults today[^]+money back\?\s+(\w{3} \d+|1–2 hours)\s+for up to[^]+7 days\s+\+0\.\d\d%\s+30 days[^]+Everything[^]+\w{3} \d+, 20\d\d/,
     );
     await field("Amount").fill("5000");
     expect(await act("Deposit")).to.include("Value of your shares");

@@ -1,4 +1,5 @@
 import type { CSSProperties } from "react";
+import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import type { VaultOutlook } from "../../../server/schemas/vaultOutlook.ts";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Hint } from "../../components/Hint.tsx";
@@ -8,7 +9,7 @@ import { placePrices, type PriceLines, type PricePoint } from "./priceLines.ts";
 import type { VaultFormatter } from "./vaultFormatter.tsx";
 
 /** Over a longer time, a day needs its year. */
-const SHORT_SEC = 300 * 86_400;
+const SHORT_SEC = 300 * DAY_SEC;
 
 interface PriceProps {
   formatter: VaultFormatter;
@@ -36,7 +37,13 @@ export function PriceSection({ formatter, outlook }: PriceProps) {
           tone={earned !== null && earned.gainBps < 0 ? "bad" : undefined}
           isText={earned === null}
         >
-          {earned === null ? words.unknown : (earned.gainBps > 0 ? "+" : "") + percentText(earned.gainBps, language)}
+          {earned === null ? (
+            <span title={words.noGain}>{words.unknown}</span>
+          ) : (
+            <span title={words.since(dateText(earned.fromAt, language), priceText(earned.fromWad, language))}>
+              {(earned.gainBps > 0 ? "+" : "") + percentText(earned.gainBps, language)}
+            </span>
+          )}
         </Figure>
       ))}
     </Figures>

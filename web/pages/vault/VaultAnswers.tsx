@@ -7,7 +7,7 @@ import type { Facility } from "../../../server/schemas/api.ts";
 import type { VaultHolding } from "../../../server/schemas/exchange.ts";
 import type { VaultOutlook } from "../../../server/schemas/vaultOutlook.ts";
 import { shownName } from "../../../server/wording/givenNames.ts";
-import { roundedParts } from "../../../server/wording/shownAmounts.ts";
+import { centOf, roundedParts } from "../../../server/wording/shownAmounts.ts";
 import { useCoins } from "../../api/coins.ts";
 import { Fact } from "../../components/Fact.tsx";
 import { useEarlyExit } from "../../components/LeaseTerm.tsx";
@@ -93,7 +93,7 @@ function findStake({ own, formatter }: Shown) {
 
 function Earned(shown: Shown) {
   const { formatter, prospects, holdings } = shown;
-  const { words, language, vault, brief } = formatter;
+  const { words, language, vault, coin, brief } = formatter;
   const { yieldBps, investedYieldBps } = prospects;
   if (yieldBps === null)
     return (
@@ -103,7 +103,10 @@ function Earned(shown: Shown) {
     );
   const stake = findStake(shown);
   const yearAssets = (stake.assets * BigInt(yieldBps)) / BPS;
-  const cashAssets = BigInt(vault.cashAssets) + sum(holdings.map(({ incomeAssets }) => BigInt(incomeAssets)));
+  const exitAssets = BigInt(vault.exitAssets);
+  const exactAssets = BigInt(vault.cashAssets) + sum(holdings.map(({ incomeAssets }) => BigInt(incomeAssets)));
+  // The cash is cut as in the third answer, so only the invested part can be rounded up.
+  const cashAssets = exactAssets - (exactAssets % centOf(coin.decimalCount, countDigits(exitAssets, coin)));
   const invested =
     investedYieldBps === null ? words.inTranches : words.investedAt(percentText(investedYieldBps, language));
   return (
@@ -114,7 +117,7 @@ function Earned(shown: Shown) {
       tone={yieldBps < 0 ? "bad" : "vault-yield"}
       unit={words.aYear}
       parts={[
-        [invested, max(0n, BigInt(vault.exitAssets) - cashAssets), "senior"],
+        [invested, max(0n, exitAssets - cashAssets), "senior"],
         [words.cash, cashAssets, "control"],
       ]}
       last={[

@@ -41,7 +41,7 @@ export function WaitsSection({ formatter, outlook, own }: WaitsProps) {
     <Section title={words.waits} lead={words.waitsLead} className="vault-waits">
       <DataTable
         caption={words.waits}
-        rows={listRows(formatter, own?.shares ?? 0n)}
+        rows={listRows(formatter, own)}
         rowKey={({ title, note }) => title + note}
         columns={[
           {
@@ -66,7 +66,7 @@ export function WaitsSection({ formatter, outlook, own }: WaitsProps) {
 }
 
 /** The visitor's shares, two round amounts, and all that does not wait yet. */
-function listRows({ words, language, vault, brief }: VaultFormatter, ownShares: bigint): Row[] {
+function listRows({ words, language, vault, brief }: VaultFormatter, own: OwnVault | undefined): Row[] {
   const [exitAssets, totalShares] = [BigInt(vault.exitAssets), BigInt(vault.totalShares)];
   const freeShares = totalShares - BigInt(vault.pendingShares);
   const amounts = EXAMPLE_PERCENTS.map((percent) => (exitAssets * percent) / 100n).filter((assets) => assets > 0n);
@@ -78,8 +78,11 @@ function listRows({ words, language, vault, brief }: VaultFormatter, ownShares: 
       addedShares: (assets * totalShares) / exitAssets,
     }))
     .filter(({ addedShares }) => addedShares < freeShares);
-  if (ownShares > 0n)
-    rows.push({ title: brief(convertToAssets(vault, ownShares)), note: words.allOwn, addedShares: ownShares });
+  if (own !== undefined && own.shares > 0n) {
+    const isAll = own.requests.every((one) => one.pendingShares + one.cancelledShares === 0n);
+    const assets = isAll ? own.worthAssets : convertToAssets(vault, own.shares);
+    rows.push({ title: brief(assets), note: isAll ? words.allOwn : words.otherOwn, addedShares: own.shares });
+  }
   rows.sort((one, other) => Number(one.addedShares - other.addedShares));
   return [...rows, { title: words.everything, note: words.allLeave, addedShares: freeShares }];
 }
@@ -97,7 +100,7 @@ export function PaidInFull({ formatter, outlook, asked }: Omit<WaitsProps, "own"
     );
   const waitSec = Number(back.at) - Number(outlook.asOfAt);
   const dayCount = Math.ceil(waitSec / DAY_SEC);
-  const span = dayCount < 28 ? words.inDays(dayCount) : words.inMonths(Math.round((waitSec * 12) / YEAR_SEC));
+  const span = dayCount < 28 ? words.afterDays(dayCount) : words.afterMonths(Math.round((waitSec * 12) / YEAR_SEC));
   return (
     <>
       <b>
