@@ -47,7 +47,7 @@ const WORDS = {
   noApi: { en: "not known without --api", ja: "不明（--apiの指定が必要です）" },
   noAnswer: { en: "not known: the portal did not answer", ja: "不明（ポータルが応答しません）" },
   assumes: {
-    en: "That date assumes that all rent is paid. New deposits can bring it forward. A default, or later requests that join your batch, put it off.",
+    en: "The expected date assumes that all rent is paid. New deposits can bring it forward. A default, or later requests that join your batch, put it off.",
     ja: "この見込みは、賃料を全額回収した場合のものです。新たな預入があれば早まることがあり、債務不履行や同じバッチへの後続の申請があれば遅れます。",
   },
   estimateNote: {

@@ -95,7 +95,7 @@ export function openVaultPrices({ db, view, contractsAfter }: PastPriceOptions, 
     },
 
     /** The stored prices up to a time, thinned out to `MAX_PRICE_COUNT`. Each is one look-up in the table's index. */
-    async listUntil(at: bigint): Promise<VaultOutlook["prices"]> {
+    listUntil: async (at: bigint): Promise<VaultOutlook["prices"]> => {
       const { rows } = await db.query<{ at: string; exitWad: string | null }>(
         `with span as (
            select day_index first_day, ($1::int8 - day_index) / $2 + 1 day_count from vault_prices
