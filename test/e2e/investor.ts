@@ -134,7 +134,7 @@ describe("investor's story", function () {
     expect(text).to.match(/Reserve\s+\S+ tUSD\s+Cash that pays the senior tranche when rent is short/);
     expect(text).to.match(/Debt service coverage\s+\d\.\d\d×\s+Rent after fees \(.+\) divided by/);
     expect(text).to.contain("The investors own the hardware");
-    expect(text).to.contain("The limit is 120% because the value is counted after haircuts.");
+    expect(text).to.contain("The limit is 120% because the value is after safety discounts.");
     expect(text).to.match(/What can go wrong[^]+The collateral value can fall by \d+%/);
     expect(text).to.match(/Demo Sponsor\s*\(self-declared\)\s+0x\w{4}…\w{4}/);
     await page.getByRole("tab", { name: "Collateral" }).click();

@@ -41,7 +41,7 @@ const WORDS = {
   value: (name: string) => ({ en: `Collateral value of ${name}`, ja: `${name}の担保価値` }),
   ltv: (limit: string) => ({
     en: `Loan to value after haircuts (limit ${limit})`,
-    ja: `ヘアカット後のLTV（上限${limit}）`,
+    ja: `掛目後のLTV（上限${limit}）`,
   }),
   freeLtv: { en: "Loan to value (no limit)", ja: "LTV（上限なし）" },
   price: (symbol: string) => ({ en: `Value of one ${symbol} after haircuts`, ja: `${symbol}の掛目後の評価単価` }),

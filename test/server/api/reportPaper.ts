@@ -110,7 +110,7 @@ describe("a monthly report on paper", () => {
     const { end } = sampleReportFacts(facility);
     const covenants = { ...facility.covenants, maxLtvBps: 12_000 };
     const words = await wordsOf({}, { end: { ...end, facility: { ...end.facility, covenants } } });
-    expect(words).to.contain("at most 120% value is after haircuts");
+    expect(words).to.contain("at most 120% after safety discounts");
   });
 
   it("names a tranche by its kind and symbol", async () => {
@@ -125,15 +125,22 @@ describe("a monthly report on paper", () => {
       const [nowAt, rent] = [BigInt(sampleReport.untilAt), "744000000"];
       const exit = { minPeriodCount, noticeSec: 10 * 86_400, terminationFeeAssets: rent, purchaseAssets: "0" };
       const lease = {
-        ...{ leaseId: "1", lotId: "1", lessee: ADDRESS, pricing: "TakeOrPay", baseRentAssets: rent },
-        ...{ startAt: String(nowAt), periodCount: 36, endCount: 36, settledCount: 0, endAt: null, purchaser: null },
+        leaseId: "1",
+        lotId: "1",
+        lessee: ADDRESS,
+        pricing: "TakeOrPay",
+        baseRentAssets: rent,
+        startAt: String(nowAt),
+        periodCount: 36,
+        endCount: 36,
+        settledCount: 0,
+        endAt: null,
+        purchaser: null,
         exit: { ...exit, renewalPeriodCount: 0, renewalRentBps: 0 },
       } as Lease;
       const terms = [{ leaseId: "1", lotId: "1", ...committedRent(boundLease(lease), nowAt) }];
-      const [end, lots] = [
-        { ...sampleReportFacts(facility).end, terms },
-        [{ lotId: "1", gpuCount: 8, modelName: "H100", country: "FI" }] as never,
-      ];
+      const end = { ...sampleReportFacts(facility).end, terms };
+      const lots = [{ lotId: "1", gpuCount: 8, modelName: "H100", country: "FI" }] as never;
       const words = await wordsOf({}, { end, lots, leases: [lease] });
       // An hour of a month of 31 days costs 1.00, and the fee leaves out the other 743.
       const exception = "except for at most 743.00, which a well-timed notice saves";

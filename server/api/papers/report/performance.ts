@@ -85,10 +85,7 @@ export function writeCovenants(sheet: Sheet, paper: Paper): void {
         "Ltv",
         prices ? [`Debt with interest ÷ collateral of ${amount(prices.exitAssets)}`, age] : "No value is known",
         prices && ltvBps !== null && percentUpText(ltvBps),
-        maxLtvBps > 0 && [
-          `at most ${percentExactText(maxLtvBps)}`,
-          maxLtvBps > BPS && below("value is after haircuts"),
-        ],
+        maxLtvBps > 0 && [`at most ${percentExactText(maxLtvBps)}`, maxLtvBps > BPS && below("after safety discounts")],
         (percent) => `Value can fall by ${percent}`,
       ),
       row(
