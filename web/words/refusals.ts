@@ -40,7 +40,8 @@ export const JAPANESE_REFUSALS = withSynonyms({
     `指値の範囲内にある注文は${f.amount("offeredShares", "down")}です。口数または指値を変更するか、指値注文をご利用ください。`,
   Invest_NoVaultShares: () =>
     "償還できる持分がありません。ボールトの持分がないか、口数が0です。アカウントと口数を確認してください。",
-  Invest_NoIncome: () => "担保の持分に未受取の分配金はありません。次回の分配日以降にお試しください。",
+  Invest_NoIncome: () =>
+    "担保の持分にウォレット内の持分に未受取の分配金はありません。次回の分配日以降にお試しください。担保に差し入れた持分の分配金は、レンディング市場で受け取れます。",
   Wallet_NotEnough: (f) =>
     `${f.amount("askedUnits", "up")}が必要ですが、残高は${f.number("heldUnits", "down")}です。不足分を入金してください。`,
   ERC20InsufficientBalance: () => "トークンの残高が不足しています。不足分を入金してください。",

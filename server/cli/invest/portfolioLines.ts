@@ -46,7 +46,8 @@ export function portfolioLines(portfolio: Portfolio, usual: Unit): string[] {
   const notes = positions.flatMap((one) => {
     const { symbol, assetDecimalCount: decimalCount, unlockAt } = one;
     return [
-      one.postedShares !== "0" && `${number(one.postedShares, decimalCount)} ${symbol} are posted as collateral.`,
+      one.postedShares !== "0" &&
+        `Of these shares, ${number(one.postedShares, decimalCount)} ${symbol} are posted as collateral.`,
       one.frozenShares !== "0" && `${number(one.frozenShares, decimalCount)} ${symbol} are frozen.`,
       unlockAt !== null && BigInt(unlockAt) > BigInt(asOfAt) && `${symbol} is locked until ${moment(unlockAt)}.`,
       one.lossAssets !== "0" && `${money(one.lossAssets, unitIn(one))} of ${symbol} were written off.`,
@@ -75,7 +76,7 @@ export function portfolioLines(portfolio: Portfolio, usual: Unit): string[] {
         const shown = (units: string | null) => number(units, one.assetDecimalCount);
         return [
           one.symbol,
-          shown(one.shares),
+          shown(String(BigInt(one.shares) + BigInt(one.postedShares))),
           one.assetSymbol,
           unless(one.unknownCostShares, shown(one.costAssets)),
           ...[one.valueAssets, one.interestAssets, one.principalAssets].map(shown),

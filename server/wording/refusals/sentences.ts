@@ -72,7 +72,7 @@ const OWN = {
     `The text has ${counted(f.text("byteCount"), "byte")}; at most ${f.text("maxCount")} fit. Shorten it.`,
   // Classes
   ClassToken_NothingToClaim: () =>
-    "There is nothing to claim. Interest and principal come on the next payment date. Try again then.",
+    "There is nothing to claim for the shares in your wallet. Try again after the next payment date. Claim the payments of pledged shares in their lending market.",
   ClassToken_LockedUp: (f) => `These shares are locked until ${f.time("unlockAt")}. Try again then.`,
   ClassToken_TooManyHolders: (f) =>
     `The tranche has its ${counted(f.text("maxHolderCount"), "holder")}. A new one can join only when another leaves. Wait for that, or choose another tranche.`,

@@ -17,6 +17,7 @@ import type { Market } from "../../../server/schemas/markets.ts";
 import type { Portfolio } from "../../../server/schemas/money.ts";
 import { fund } from "../../../world/seed.ts";
 import { TestStable__factory } from "../../../types/factories/mocks/TestStable__factory.ts";
+import { decimalText } from "../../../server/wording/shownAmounts.ts";
 import { needs } from "../../needs.ts";
 import { runHere } from "../../worlds/commands.ts";
 import {
@@ -107,6 +108,12 @@ describe("an account with a loan and a deposit", function () {
   after(async () => {
     await program.stop();
     await world.stop();
+  });
+
+  it("finds its pledged shares in the command's row of the tranche, beside their worth", async () => {
+    const { positions } = await portfolioOf(pledger);
+    const [, shares] = /^ *RB1A +(\S+)/m.exec((await run("invest portfolio", pledger)).out)!;
+    expect(shares).to.equal(decimalText(BigInt(positions[0]!.shares) + 1000n * USD, 6, 2));
   });
 
   it("has one net value in the API, the command and the year's paper, and sees its loan's rate", async function () {
