@@ -29,7 +29,8 @@ export function fullName({ facility, language }: Pick<Facts, "facility" | "langu
   return `${shownName(facility.name, language)} · ${trancheName(facility, of, language)}`;
 }
 
-export function headlinesOf(facts: Facts, of: FacilityClass, returns: Returns) {
+/** @param isAsked says that the returns are those at a seller's price, which differ from those at the value */
+export function headlinesOf(facts: Facts, of: FacilityClass, returns: Returns, isAsked = false) {
   const { facility, language, signs } = facts;
   const words = trancheWords[language];
   const { results, worst, isCallable } = returns;
@@ -42,7 +43,8 @@ export function headlinesOf(facts: Facts, of: FacilityClass, returns: Returns) {
   const perShare = (assets: bigint) =>
     `${priceText((assets * WAD) / allSharesOf(facility, of), language)} ${facility.assetSymbol}`;
   const story = worst ? worstStory(worst, perShare) : WORST_WORDS.notComputed;
-  const [text, note] = yieldOf(facts, of, returns);
+  const [text, terms] = yieldOf(facts, of, returns);
+  const note = isAsked && /\d/.test(text) ? words.atAsk(terms) : terms;
   const className = text.startsWith("−") ? "figure loss" : /^\d/.test(text) ? "figure yield" : "figure";
   return {
     yield: { label: isCallable ? words.toWorst : words.yield, text, note, className },

@@ -52,7 +52,7 @@ export function useTranche(facts: Facts, of: FacilityClass, assets = 0n) {
   const returns = returnsOf(facts, of, answer.data, dirtyWad);
   const isOpen = quote?.basis === "subscription" && BigInt(value.asOfAt) <= BigInt(facility.raiseUntilAt);
   return {
-    ...headlinesOf(facts, of, returns),
+    ...headlinesOf(facts, of, returns, purchase.shares > 0n || quote?.basis === "ask"),
     results: returns.results,
     quote,
     asks,
