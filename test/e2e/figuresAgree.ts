@@ -284,7 +284,9 @@ describe("a deal with skipped hours, curtailment, a new lot, a loan and a deposi
     expect(exact).to.be.closeTo(expected, 0.01);
     // A page and a command add up four parts that are each cut to cents.
     const cents = numberIn(await run(holder, "invest portfolio"), /Net value: ([\d,.]+\d)/);
-    agree(cents, { page: numberIn(await shown("/portfolio", /Net value\s*\d/), /Net value\s+([\d,.]+)/) });
+    agree(cents, {
+      page: numberIn(await shown("/portfolio", /Net value, with cash\s*\d/), /Net value, with cash\s+([\d,.]+)/),
+    });
     expect(cents).to.be.closeTo(exact, 0.04);
   });
 });

@@ -251,10 +251,11 @@ describe("investor's story", function () {
     const [claimable, before] = [await senior().claimableAssets(first.account), await cash()];
     expect(claimable).to.be.above(0n);
     await page.goto("/portfolio");
-    await shown("Next payment");
+    await shown("Payments left");
+    await settled(page);
     expect(await shown("990,000.00"))
-      .to.match(/Cash\s+990,000\.00/)
-      .and.not.include("unknown");
+      .to.match(/Cash in your wallet\s+990,000\.00/)
+      .and.not.match(/unknown|not known/);
     const clickCount = await countClicks(page);
     await act("Claim all");
     expect(await clickCount()).to.equal(2);
@@ -317,17 +318,18 @@ describe("investor's story", function () {
   it("sees a yield and its loss in the portfolio, repays in four clicks, and takes the shares back in four", async () => {
     const position = () => contracts().markets.position(place().markets[0]!.id, first.account);
     await page.goto("/portfolio");
-    await shown("less debt, after its interest");
-    expect(await shown("cash and money to claim"))
-      .to.match(/Net value\s+1,0\d\d,\d{3}\.[^]+Debt\s+1,000\.\d\d\s*tUSD/)
-      .and.match(/if all rent is paid\s+\d+\.\d\d%[^]+lessees default today\s+−\d+\.\d%/);
+    await shown("are on investments less debt");
+    await settled(page);
+    expect(await shown("Amounts in tUSD"))
+      .to.match(/Debt\s+−1,000\.\d\d\s[^]+Net value, with cash\s+1,0\d\d,\d{3}\./)
+      .and.match(/if all rent is paid[^]+lessee defaults today[^]+Yours after debt[^%]+\d\.\d\d%\s+−\d+\.\d%/);
     for (const [link, name, button, ending] of [
       ["Repay", "You repay", "Review repayment", "You repaid the whole loan."],
       ["Take shares back", "You take back", "Review withdrawal", "You took 2,000 shares back."],
     ] as const) {
       await page.goto("/portfolio");
       const clickCount = await countClicks(page);
-      await page.getByRole("main").getByRole("link", { name: link }).click();
+      await page.getByRole("main").getByRole("link", { name: link, exact: true }).click();
       await page.getByRole("button", { name: new RegExp(`^${name}: All`) }).click();
       expect(await act(button)).to.contain(ending);
       expect(await clickCount(), link).to.equal(4);
@@ -529,9 +531,11 @@ describe("investor's story", function () {
 
   it("saves the year for its adviser and for a tax program", async () => {
     await page.goto("/portfolio");
-    const saved = async (form: string) => {
+    await unfold(page, "Statements, tax files and history");
+    const saved = async (label: string) => {
       const downloading = page.waitForEvent("download");
-      await page.getByRole("button", { name: new RegExp(`^(Tax|Statement) \\d{4}: ${form}$`) }).click();
+      await page.getByLabel("File", { exact: true }).selectOption({ label });
+      await page.getByRole("button", { name: "Download", exact: true }).click();
       const download = await downloading;
       expect(download.suggestedFilename()).to.match(/^Rackbond tax 20\d\d 0x/);
       return readFileSync(await download.path());
@@ -540,7 +544,7 @@ describe("investor's story", function () {
     const amounts = rows.map((row) => row[titles!.indexOf("Cash")]);
     const sale = rows.find((row) => row[titles!.indexOf("Activity")] === "Sold")!;
     expect(sale[titles!.indexOf("Gain")], "the demo's gift has a cost").to.be.within(-1, 1);
-    expect((await saved("PDF")).subarray(0, 5).toString()).to.equal("%PDF-");
+    expect((await saved("Statement (PDF)")).subarray(0, 5).toString()).to.equal("%PDF-");
     expect(amounts).to.include.members([-10_000, 1_000, -5_000]);
     expect((await saved("CoinTracking")).toString()).to.include("Trade,10000,RBND4,10000,tUSD");
   });

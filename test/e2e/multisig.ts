@@ -165,7 +165,7 @@ describe("story of an investor with a Safe", function () {
     const [claimable, before] = [await senior.claimableAssets(safe.address), await coin().balanceOf(safe.address)];
     expect(claimable).to.be.above(0n);
     await page.goto("/portfolio");
-    await button(main(), /^Claim.* RB1A/).click();
+    await button(main(), "Claim all").click();
     await safe.executeFile(await saveBatch());
     await check();
     await stateIs("Done");

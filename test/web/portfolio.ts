@@ -5,11 +5,17 @@ import type { Portfolio, PortfolioTotal } from "../../server/schemas/money.ts";
 import {
   earningsOf,
   equityPayments,
+  keepNextYear,
   knownSum,
   ownPayments,
   ownShares,
   scheduledPayments,
+  selectToken,
+  sumPayments,
+  type Payment,
 } from "../../web/pages/portfolio/figures.ts";
+import type { Books } from "../../web/pages/portfolio/holdings.ts";
+import { listTasks } from "../../web/pages/portfolio/tasks.ts";
 
 describe("a portfolio's net value", () => {
   it("adds the cash, and is unknown without it or without a price", () => {
@@ -78,8 +84,90 @@ describe("a portfolio's coming payments", () => {
         { payments: equity, shares: 1n, totalShares: 2n },
       ]),
     ).to.deep.equal([
-      { dueAt: "9", assets: 4n, interestAssets: 0n },
-      { dueAt: "10", assets: 120n, interestAssets: 10n },
+      { dueAt: "9", assets: 4n, interestAssets: 0n, principalAssets: 0n },
+      { dueAt: "10", assets: 120n, interestAssets: 10n, principalAssets: 90n },
     ]);
+  });
+
+  it("are twelve in twelve months, also across a leap day", () => {
+    const at = (month: number, hour = 0) => BigInt(Date.UTC(2027, month, 3, hour) / 1000);
+    const payments = Array.from({ length: 20 }, (_, month) => ({ dueAt: String(at(3 + month)) }) as Payment);
+    expect(keepNextYear(payments, at(2, 1))).to.have.length(12);
+  });
+
+  it("have parts that add up to their total, and the equity's payments are no principal", () => {
+    const payment = { dueAt: "1", assets: 3_018n, interestAssets: 1_009n, principalAssets: 1_006n };
+    expect(sumPayments([payment], 3)).to.deep.equal({
+      assets: 3_018n,
+      interest: 1_010n,
+      principal: 1_000n,
+      equity: 1_000n,
+    });
+  });
+});
+
+describe("a portfolio's part in one token", () => {
+  it("has nothing of another token", () => {
+    const [dollar, yen] = [{ asset: "dollar" }, { asset: "yen" }];
+    const lists = (parts: object[]) =>
+      Object.fromEntries(["positions", "totals", "loans", "facilityLoans", "wealth"].map((name) => [name, parts]));
+    const portfolio = { ...lists([dollar, yen]), vault: dollar, otherVaults: [yen] } as Portfolio;
+    for (const one of [dollar, yen])
+      expect(selectToken(portfolio, one.asset)).to.deep.equal({ ...lists([one]), vault: one, otherVaults: [] });
+  });
+});
+
+describe("a portfolio's tasks", () => {
+  const health = (percent: number) => String(BigInt(percent) * 10n ** 16n);
+  const tasks = (changed: { position?: object; facility?: object; loan?: object; wealth?: object }) => {
+    const held = { shares: "1", postedShares: "0", frozenShares: "0", claimableAssets: "0", valueState: "Usable" };
+    const loan = { marketId: "m", borrowAssets: "1", supplyAssets: "0", incomeAssets: "0", healthWad: health(200) };
+    const books = {
+      portfolio: {
+        positions: [{ ...held, facility: "f", ...changed.position }],
+        loans: [{ ...loan, ...changed.loan }],
+        wealth: [{ claimableAssets: "0", ...changed.wealth }],
+      },
+      facilities: [{ address: "f", state: "Performing", arrears: null, unwoundAt: null, ...changed.facility }],
+      markets: [{ id: "m", facility: "f", params: { collateralToken: "t" } }],
+    };
+    return listTasks(books as unknown as Books).map((task) => (task.kind === "loan" ? task.state : task.kind));
+  };
+
+  it("have a loan by its distance from the limit, and one without a price", () => {
+    const states = [health(130), health(129), health(109), health(99), "0", null].map((healthWad) =>
+      tasks({ loan: { healthWad } }).join(),
+    );
+    expect(states).to.deep.equal(["", "near", "tight", "over", "over", "unpriced"]);
+    expect(tasks({ loan: { healthWad: null, borrowAssets: "0" } })).to.deep.equal([]);
+  });
+
+  it("have a facility in trouble for its holders and its lenders, and for nobody else", () => {
+    for (const facility of [
+      { arrears: {} },
+      { state: "Enforcement" },
+      { state: "EarlyAmortisation" },
+      { unwoundAt: "1" },
+    ]) {
+      const position = { shares: "0" };
+      expect(tasks({ facility })).to.deep.equal(["trouble"]);
+      expect(tasks({ facility, position, loan: { supplyAssets: "1" } })).to.deep.equal(["trouble"]);
+      expect(tasks({ facility, position })).to.deep.equal([]);
+    }
+  });
+
+  it("have a refund, and say so if a facility could not be read", () => {
+    expect(tasks({ facility: { state: "Refunding" }, position: { valueState: "Escrow" } })).to.deep.equal(["refund"]);
+    expect(tasks({ facility: { address: "other" } })).to.deep.equal(["unchecked"]);
+  });
+
+  it("come worst first", () => {
+    const all = {
+      wealth: { claimableAssets: "1" },
+      position: { frozenShares: "1", valueState: "Stale" },
+      facility: { arrears: {} },
+      loan: { healthWad: health(120) },
+    };
+    expect(tasks(all)).to.deep.equal(["trouble", "near", "frozen", "price", "claim"]);
   });
 });

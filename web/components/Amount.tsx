@@ -14,10 +14,12 @@ interface AmountProps {
   rounded?: bigint | undefined;
   /** Shows a short form such as 1.2M; the exact figure is in the title. Tables do not use it. */
   isShort?: boolean;
+  /** Leaves the token's symbol out, where a heading names it. */
+  isBare?: boolean;
 }
 
 /** An amount of a token with its currency's sign, or else with its symbol. */
-export function Amount({ assets, digitCount, rounded, isShort = false, ...token }: AmountProps) {
+export function Amount({ assets, digitCount, rounded, isShort = false, isBare = false, ...token }: AmountProps) {
   const { language } = useLanguage();
   const signs = useSigns();
   const exact = amountText(assets, token.decimalCount, language, token.decimalCount);
@@ -27,7 +29,7 @@ export function Amount({ assets, digitCount, rounded, isShort = false, ...token 
   return (
     <span className="figures" title={`${exact} ${token.unit}`} style={{ whiteSpace: "nowrap" }}>
       {figure}
-      {symbol !== "" && <span className="unit">{symbol}</span>}
+      {symbol !== "" && !isBare && <span className="unit">{symbol}</span>}
     </span>
   );
 }

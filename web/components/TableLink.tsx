@@ -16,7 +16,7 @@ export function TableLink({ href, ...named }: { href: string; label?: string }) 
  * Downloads a file under the name that the server gives it, and says why if the server refuses. The file is marked as
  * English unless its address asks for the page's language.
  */
-export function FileLink({ href, label }: { href: string; label?: string }) {
+export function FileLink({ href, label, isMain = false }: { href: string; label?: string; isMain?: boolean }) {
   const words = useWords(partsWords);
   const { language } = useLanguage();
   const isTranslated = new URLSearchParams(href.split("?")[1]).get("language") === language;
@@ -32,8 +32,8 @@ export function FileLink({ href, label }: { href: string; label?: string }) {
   return (
     <Stack gap={2} align="flex-end">
       <Button
-        variant="subtle"
-        size="xs"
+        variant={isMain ? "filled" : "subtle"}
+        size={isMain ? "sm" : "xs"}
         loading={isLoading}
         onClick={() => void download()}
         leftSection={<Glyph name="download" size={14} />}

@@ -1,128 +1,111 @@
-import { Stack, Text } from "@mantine/core";
-import { useQueries } from "@tanstack/react-query";
-import { sum } from "../../../server/protocol/bigints.ts";
-import { YEAR_SEC } from "../../../server/protocol/seconds.ts";
-import type { Facility } from "../../../server/schemas/api.ts";
-import type { Portfolio, Position, Wealth } from "../../../server/schemas/money.ts";
-import type { Answers } from "../../api/answers.ts";
-import { API_KEY, hrefOf, sharedAnswer } from "../../api/api.tsx";
-import { useCoins } from "../../api/coins.ts";
-import { Chart } from "../../components/Chart.tsx";
-import { Figure, Figures } from "../../components/Figure.tsx";
-import { InMoney, Money } from "../../components/Money.tsx";
+import { Text } from "@mantine/core";
+import { useState, type CSSProperties } from "react";
+import { max } from "../../../server/protocol/bigints.ts";
+import type { Position } from "../../../server/schemas/money.ts";
+import { roundedParts } from "../../../server/wording/shownAmounts.ts";
+import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { Glyph } from "../../components/Glyph.tsx";
+import { useMoney } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Loading } from "../../components/States.tsx";
-import { timeText } from "../../format.ts";
+import { dateText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useTrancheTitle } from "../../parts/tranche/useTrancheTitle.ts";
-import { equityPayments, ownPayments, ownShares, scheduledPayments, type Payment } from "./figures.ts";
-import { portfolioWords } from "./portfolioWords.ts";
+import { Bare, useBareText } from "./amounts.tsx";
+import { Line, PAYMENT_TONES } from "./Answers.tsx";
+import { answerWords } from "./answerWords.ts";
+import { PAYMENT_PARTS, sumPayments, type Payment } from "./figures.ts";
+import { listVaults, type Books } from "./holdings.ts";
+import type { Coming } from "./useComing.ts";
 
-interface Held extends Position {
-  of: Facility;
-}
-
-const isEquity = ({ of, classIndex }: Held) => of.classes[classIndex]!.kind === "Residual";
-
-function paymentsQuery(held: Held) {
-  const asked = { params: { address: held.facility } };
-  const path = isEquity(held) ? "/v1/facilities/:address/outcomes" : "/v1/facilities/:address/calendar";
-  return {
-    queryKey: [API_KEY, hrefOf(path, asked), held.classIndex],
-    retry: false,
-    async queryFn() {
-      const answer = await sharedAnswer<Answers[typeof path]>(hrefOf(path, asked));
-      return "items" in answer ? scheduledPayments(answer.items, held.classIndex) : equityPayments(answer.outcomes);
-    },
-  };
-}
-
-/** The payments that the account's tranches are still to bring. */
-export function ComingSection({ portfolio }: { portfolio: Portfolio }) {
-  const words = useWords(portfolioWords);
-  const { facilityOf } = useCoins();
-  const titleOf = useTrancheTitle();
-  const held = portfolio.positions.flatMap((position) => {
-    const of = facilityOf(position.token);
-    const isOver = of === undefined || of.state === "Closed" || of.state === "Refunding";
-    return isOver || ownShares(position) === 0n ? [] : [{ ...position, of }];
-  });
-  // A raise may fail, so nothing is expected from it.
-  const paying = held.filter(({ of }) => of.state !== "Raising");
-  const answers = useQueries({ queries: paying.map(paymentsQuery) });
-  if (held.length === 0) return null;
-  const tranches = paying.map((one, place) => ({
-    asset: one.asset,
-    payments: answers[place]!.data ?? [],
-    shares: ownShares(one),
-    totalShares: BigInt(one.of.classes[one.classIndex]!.totalShares),
-  }));
-  const notes = [
-    ["arrears", paying.filter(({ of }) => of.arrears !== null)],
-    ["failed", paying.filter((_, place) => answers[place]!.isLoadingError)],
-    ["equity", paying.filter((one, place) => isEquity(one) && tranches[place]!.payments.length > 0)],
-    ["unscheduled", paying.filter((_, place) => answers[place]!.data?.length === 0)],
-    ["raising", held.filter((one) => !paying.includes(one))],
-  ] as const;
+/** All payments that the account's tranches in one token are still to bring, as columns and as a table. */
+export function ComingSection({ books, coming }: { books: Books; coming: Coming }) {
+  const words = useWords(answerWords);
+  const { language } = useLanguage();
+  const { decimalCount } = useMoney();
+  const [text, titleOf] = [useBareText(), useTrancheTitle()];
+  const [hasTable, setHasTable] = useState(false);
+  const { isLoading, payments, payers } = coming;
+  const name = (some: Position[]) => some.map((one) => titleOf(one.token) ?? one.facilityName);
+  const notes = [...coming.notes].map(([kind, some]) => (
+    <Text key={kind} size="sm" mb="sm" className={kind === "arrears" || kind === "failed" ? "bad" : ""}>
+      {words.noted(name(some), words.comingNotes[kind])}
+    </Text>
+  ));
+  const last = payments.at(-1);
+  if (isLoading || last === undefined)
+    return (isLoading || notes.length > 0) && <Section title={words.coming}>{isLoading ? <Loading /> : notes}</Section>;
+  const total = sumPayments(payments, decimalCount);
+  const parts = PAYMENT_PARTS.filter((part) => total[part] > 0n);
+  const hasVault = listVaults(books).some(({ valueAssets }) => valueAssets !== "0");
+  const lends = books.portfolio.loans.some(({ supplyAssets }) => supplyAssets !== "0");
+  const growing = hasVault || lends ? words.growing[!lends ? "vault" : hasVault ? "both" : "lent"] : "";
+  const columns: Column<Payment>[] = [
+    { title: words.due, cell: ({ dueAt }) => dateText(dueAt, language) },
+    ...[...parts, "assets" as const].map((part) => ({
+      title: part === "assets" ? words.sum : words.paymentParts[part],
+      isFigure: true,
+      cell: (payment: Payment) => <Bare assets={sumPayments([payment], decimalCount)[part]} />,
+    })),
+  ];
   return (
-    <Section title={words.coming} lead={words.comingLead}>
-      {notes
-        .filter(([, some]) => some.length > 0)
-        .map(([kind, some]) => (
-          <Text key={kind} size="sm" mb="sm" className={kind === "arrears" || kind === "failed" ? "bad" : ""}>
-            {some.map(({ token }) => titleOf(token)).join(", ")}: {words.comingNotes[kind]}
-          </Text>
-        ))}
-      {answers.some(({ isPending }) => isPending) ? (
-        <Loading />
-      ) : (
-        portfolio.wealth.map((coin) => (
-          <Payments
-            key={coin.asset}
-            coin={coin}
-            nowAt={Number(portfolio.asOfAt)}
-            payments={ownPayments(tranches.filter(({ asset }) => asset === coin.asset))}
-          />
-        ))
-      )}
+    <Section
+      className="coming"
+      title={words.comingTitle(payments.length, text(total.assets), dateText(last.dueAt, language, "month"))}
+      lead={words.comingFrom(name(payers)) + growing}
+      actions={
+        <button type="button" className="link" aria-expanded={hasTable} onClick={() => setHasTable(!hasTable)}>
+          {words.asTable} <Glyph name={hasTable ? "up" : "down"} />
+        </button>
+      }
+    >
+      {notes}
+      <div className="coming-chart">
+        <Years payments={payments} />
+        <dl className="facts">
+          {parts.toReversed().map((part) => (
+            <Line key={part} label={words.paymentParts[part]} assets={total[part]} tone={PAYMENT_TONES[part]} />
+          ))}
+          <Line label={words.sum} assets={total.assets} />
+        </dl>
+      </div>
+      {hasTable && <DataTable caption={words.coming} columns={columns} rows={payments} rowKey={({ dueAt }) => dueAt} />}
     </Section>
   );
 }
 
-function Payments({ coin, nowAt, payments }: { coin: Wealth; nowAt: number; payments: Payment[] }) {
-  const words = useWords(portfolioWords);
+/** A column for each payment date, as high as its amount, and the sum of each year. */
+function Years({ payments }: { payments: Payment[] }) {
   const { language } = useLanguage();
-  const { assetSymbol: unit, assetDecimalCount: decimalCount } = coin;
-  const [next] = payments;
-  if (next === undefined) return null;
-  const totalOf = (some: Payment[]) => sum(some.map(({ assets }) => assets));
-  const bars = (label: string, field: "assets" | "interestAssets") => ({
-    label,
-    unit,
-    isBars: true,
-    values: payments.map((one) => Number((one[field] * 100n) / 10n ** BigInt(decimalCount)) / 100),
-  });
+  const { decimalCount } = useMoney();
+  const text = useBareText();
+  const years = [...Map.groupBy(payments, ({ dueAt }) => dateText(dueAt, language, "year"))];
+  const sums = roundedParts(
+    years.map(([, some]) => sumPayments(some, decimalCount).assets),
+    decimalCount,
+  );
+  const mostAssets = payments.reduce((most, { assets }) => max(most, assets), 0n);
+  const percent = (part: bigint, whole: bigint) => `${whole === 0n ? 0 : Number((1000n * part) / whole) / 10}%`;
   return (
-    <InMoney of={{ decimalCount, unit }}>
-      <Stack gap="sm">
-        <Figures perRow={3}>
-          <Figure label={words.next} note={timeText(next.dueAt, language, true)}>
-            <Money assets={next.assets} />
-          </Figure>
-          <Figure label={words.inAYear}>
-            <Money assets={totalOf(payments.filter(({ dueAt }) => Number(dueAt) <= nowAt + YEAR_SEC))} />
-          </Figure>
-          <Figure label={words.inAll} note={words.until(timeText(payments.at(-1)!.dueAt, language, true))}>
-            <Money assets={totalOf(payments)} />
-          </Figure>
-        </Figures>
-
-        <Chart
-          label={words.comingChart}
-          times={payments.map(({ dueAt }) => Number(dueAt))}
-          series={[bars(words.payment, "assets"), bars(words.income, "interestAssets")]}
-        />
-      </Stack>
-    </InMoney>
+    <div className="years-ahead" style={{ "--all": payments.length } as CSSProperties}>
+      {years.map(([year, some], place) => (
+        <div key={year} style={{ "--count": some.length } as CSSProperties}>
+          <div aria-hidden="true">
+            {some.map(({ dueAt, assets, interestAssets, principalAssets }) => {
+              const style = {
+                height: percent(assets, mostAssets),
+                "--interest": percent(interestAssets, assets),
+                "--scheduled": percent(interestAssets + principalAssets, assets),
+              };
+              return <i key={dueAt} title={`${dateText(dueAt, language)} · ${text(assets)}`} style={style} />;
+            })}
+          </div>
+          <small>{year}</small>
+          <b>
+            <Bare assets={sums[place]!} />
+          </b>
+        </div>
+      ))}
+    </div>
   );
 }

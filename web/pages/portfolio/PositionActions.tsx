@@ -1,29 +1,28 @@
-import { Button, Group } from "@mantine/core";
+import { Button } from "@mantine/core";
 import { Link } from "wouter";
 import { claimAllPlan, type Claimable } from "../../../server/actions/shares/claimAll.ts";
 import { tradeRefusalOf } from "../../../server/protocol/financing/offering.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
-import type { Portfolio, Position } from "../../../server/schemas/money.ts";
+import type { Position } from "../../../server/schemas/money.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
-import { useAnswer } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
 import { useModules } from "../../api/modules.ts";
 import { useWords } from "../../language.tsx";
 import { tradeHref } from "../../parts/tranche/tradeHref.ts";
-import { ownShares } from "./figures.ts";
+import { ownShares, type Loan, type VaultPosition } from "./figures.ts";
 import { portfolioWords } from "./portfolioWords.ts";
 
 interface TrancheProps {
   position: Position;
   /** The markets that take the tranche as collateral, and the account's positions in them. */
   markets: Market[];
-  loans: Portfolio["loans"];
-  isReady: boolean;
+  loans: Loan[];
+  hasClaim: boolean;
 }
 
 /** Claim, Sell and Borrow, as far as they are possible with a tranche. */
-export function TrancheActions({ position, markets, loans, isReady }: TrancheProps) {
+export function TrancheActions({ position, markets, loans, hasClaim }: TrancheProps) {
   const words = useWords(portfolioWords);
   const { token, symbol, shares, classIndex, valueState } = position;
   const facility = useCoins().facilityOf(token);
@@ -33,23 +32,22 @@ export function TrancheActions({ position, markets, loans, isReady }: TranchePro
   const offered = markets.filter(({ isInDeployment }) => isInDeployment);
   const canBorrow = isLive && isLending && offered.length > 0 && ownShares(position) > 0n;
   return (
-    <Group gap="xs" wrap="nowrap">
-      {isReady && <ClaimButton symbol={symbol} of={{ positions: [position], loans }} />}
+    <>
+      {hasClaim && <ClaimButton symbol={symbol} of={{ positions: [position], loans }} />}
       {canSell && <To href={tradeHref(facility.address, classIndex, { side: "sell" })} text={words.sell} />}
       {canBorrow && <To href={offered.length === 1 ? `/markets/${offered[0]!.id}` : "/markets"} text={words.borrow} />}
       {facility?.state === "Refunding" && <To href={`/facilities/${facility.address}`} text={words.refund} />}
-    </Group>
+    </>
   );
 }
 
-export function VaultActions({ vault }: { vault: NonNullable<Portfolio["vault"]> }) {
+export function VaultActions({ vault, href, hasClaim }: { vault: VaultPosition; href: string; hasClaim: boolean }) {
   const words = useWords(portfolioWords);
-  const code = useAnswer("/v1/deployment").data?.vaults?.find(({ asset }) => asset === vault.asset)?.code;
   return (
-    <Group gap="xs" wrap="nowrap">
-      {vault.claimableAssets !== "0" && <ClaimButton symbol={vault.symbol} of={{ vault }} />}
-      <To href={code === undefined ? "/vault" : `/vault?currency=${code}`} text={words.toVault} />
-    </Group>
+    <>
+      {hasClaim && <ClaimButton symbol={vault.symbol} of={{ vault }} />}
+      <To href={href} text={words.toVault} />
+    </>
   );
 }
 

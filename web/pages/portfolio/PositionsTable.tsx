@@ -1,171 +1,135 @@
-import { Group } from "@mantine/core";
-import type { ReactNode } from "react";
+import { Group, Table, VisuallyHidden } from "@mantine/core";
 import { Link } from "wouter";
-import { sum } from "../../../server/protocol/bigints.ts";
-import type { Portfolio, Position } from "../../../server/schemas/money.ts";
-import { useWholeList } from "../../api/api.tsx";
-import { useCoins } from "../../api/coins.ts";
-import { Amount } from "../../components/Amount.tsx";
-import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { debtsIn, netValueOf, ownProspectOf } from "../../../server/model/netValue.ts";
+import type { Wealth } from "../../../server/schemas/money.ts";
+import { Caution } from "../../components/Hint.tsx";
+import { Section } from "../../components/Section.tsx";
 import { Empty } from "../../components/States.tsx";
-import { When } from "../../components/When.tsx";
-import { amountText, percentText, priceText } from "../../format.ts";
-import { useLanguage, useWords } from "../../language.tsx";
-import { useTrancheTitle } from "../../parts/tranche/useTrancheTitle.ts";
-import { ownShares, vaultsIn } from "./figures.ts";
-import { portfolioWords } from "./portfolioWords.ts";
-import { TrancheActions, VaultActions } from "./PositionActions.tsx";
+import { TableFrame } from "../../components/TableFrame.tsx";
+import { useWords } from "../../language.tsx";
+import { lendWords } from "../../parts/loans/lendWords.ts";
 import { ProspectText } from "../../parts/tranche/ProspectPair.tsx";
-import type { Prospects } from "./useProspects.ts";
+import { Bare, useBareText } from "./amounts.tsx";
+import { listTranches, listVaults, type Books } from "./holdings.ts";
+import { portfolioWords } from "./portfolioWords.ts";
+import { FacilityLoanRow, FIGURE_COLUMNS, LentRow, LoanRow, Lost, Row, TrancheRow, VaultRow } from "./PositionRows.tsx";
+import { useProspects, type Prospects } from "./useProspects.ts";
 
-const CELLS = ["holding", "shares", "cost", "value", "yearly", "inDefault", "claimable", "actions"] as const;
+interface TableProps {
+  /** The account's books in one token. */
+  books: Books;
+  of: Wealth;
+}
 
-type Row = { key: string } & Partial<Record<(typeof CELLS)[number], ReactNode>>;
-
-/** The tranches and vaults in which the account has shares or money. A column that no row fills is left out. */
-export function PositionsTable({ portfolio, prospects }: { portfolio: Portfolio; prospects: Prospects }) {
-  const words = useWords(portfolioWords);
-  const rows = useRows(portfolio, prospects);
-  const columns = CELLS.filter((key) => rows.some((row) => row[key] !== undefined)).map((key): Column<Row> => ({
-    key,
-    title: key === "actions" ? "" : words[key],
-    isFigure: key !== "holding" && key !== "actions",
-    cell: (row) => row[key],
-  }));
+/** All that the account owns and owes in one token, down to its net value. */
+export function PositionsTable({ books, of, claimsApart }: TableProps & { claimsApart: boolean }) {
+  const [words, lend] = [useWords(portfolioWords), useWords(lendWords)];
+  const prospects = useProspects(books.portfolio);
+  const { loans, facilityLoans = [] } = books.portfolio;
+  const lent = loans.filter(({ supplyAssets }) => supplyAssets !== "0");
+  const pledged = loans.filter((loan) => loan.borrowAssets !== "0" || loan.collateralShares !== "0");
+  const owes = of.debtAssets !== "0" || of.facilityDebtAssets !== "0";
+  const held = { prospects, claimsApart };
+  const rows = [
+    ...listTranches(books).map((one) => <TrancheRow key={one.position.token} of={one} {...held} />),
+    ...listVaults(books).map((one) => <VaultRow key={one.asset} of={one} {...held} />),
+    ...lent.map((one) => <LentRow key={`lent ${one.marketId}`} books={books} of={one} prospects={prospects} />),
+    of.claimableAssets !== "0" && (
+      <Row key="claim" title={words.claimable} value={<Bare assets={of.claimableAssets} />} />
+    ),
+    ...pledged.map((one) => <LoanRow key={one.marketId} books={books} of={one} />),
+    ...facilityLoans.map((one) => <FacilityLoanRow key={one.facility} of={one} />),
+  ].filter((row) => row !== false);
+  const footer = (
+    <Caution lead={owes ? words.debtRisk : words.risk}>
+      <br />
+      {lent.length > 0 && `${lend.canTakeAll} ${lend.ofTodaysLoans} `}
+      {words.accruedNote} {words.notCounted}
+    </Caution>
+  );
   return (
-    <DataTable
-      caption={words.positions}
-      columns={columns}
-      rows={rows}
-      rowKey={({ key }) => key}
-      empty={
-        <Empty title={words.noPositions}>
-          {words.noPositionsHint}
-          <Group justify="center" mt="xs">
-            <Link href="/">{words.toFacilities}</Link>
-          </Group>
-        </Empty>
+    <Section title={words.owned} lead={rows.length > 0 ? words.ownedLead : undefined} footer={footer} className="owned">
+      {rows.length === 0 && <NoPositions />}
+      <TableFrame label={words.positionsIn(of.assetSymbol)}>
+        <Table className="table figures" verticalSpacing={11} horizontalSpacing="sm">
+          <Table.Thead>
+            <Table.Tr>
+              <Table.Th scope="col" data-title="">
+                {words.holding}
+              </Table.Th>
+              {FIGURE_COLUMNS.map((column) => (
+                <Table.Th key={column} scope="col" className="end" data-title={column === "value" ? "" : words[column]}>
+                  {words[column]}
+                </Table.Th>
+              ))}
+              <Table.Th scope="col" data-title="">
+                <VisuallyHidden>{words.actions}</VisuallyHidden>
+              </Table.Th>
+            </Table.Tr>
+          </Table.Thead>
+          <Table.Tbody>
+            {rows}
+            {rows.length > 0 && <TotalRow books={books} of={of} prospects={prospects} owes={owes} />}
+            <Row className="quiet" title={words.walletCash} value={<Bare assets={of.cashAssets} />} />
+            <Row
+              className="quiet"
+              title={words.netWithCash}
+              value={<Bare assets={netValueOf(of, of.assetDecimalCount)} />}
+            />
+          </Table.Tbody>
+        </Table>
+      </TableFrame>
+    </Section>
+  );
+}
+
+/** The sum of the rows above, with the yield and the loss of the account's own money. */
+function TotalRow({ books, of, prospects, owes }: TableProps & { prospects: Prospects; owes: boolean }) {
+  const words = useWords(portfolioWords);
+  const text = useBareText();
+  const holdings = [...prospects.values()];
+  const own = {
+    ...ownProspectOf(holdings, debtsIn(books.portfolio, of.asset)),
+    isLoading: holdings.some(({ isLoading }) => isLoading),
+  };
+  const isOwing = owes && own.ownAssets !== null && own.ownAssets <= 0n;
+  const base = own.ownAssets === null ? words.unknown : text(own.ownAssets);
+  const figure = (name: "yieldBps" | "lossBps", tone: string) => (
+    <b className={`figure small ${own[name] === null ? "" : tone}`}>
+      {isOwing ? "—" : <ProspectText of={own} name={name} />}
+    </b>
+  );
+  return (
+    <Row
+      className="all"
+      title={owes ? words.afterDebt : words.inAll}
+      value={
+        <b className="figure small">
+          <Bare assets={netValueOf({ ...of, cashAssets: "0" }, of.assetDecimalCount)} />
+        </b>
       }
+      {...(holdings.length > 0 && {
+        note: isOwing ? words.noOwnMoney : (owes ? words.onOwnMoney : words.onInvestments)(base),
+        yearly: figure("yieldBps", (own.yieldBps ?? 0) < 0 ? "loss" : "yield"),
+        inDefault: (
+          <>
+            {figure("lossBps", "loss")}
+            <Lost assets={own.lostAssets} />
+          </>
+        ),
+      })}
     />
   );
 }
 
-function useRows(portfolio: Portfolio, prospects: Prospects): Row[] {
+export function NoPositions() {
   const words = useWords(portfolioWords);
-  const { language } = useLanguage();
-  const { coinOf, facilityOf } = useCoins();
-  const titleOf = useTrancheTitle();
-  const allMarkets = useWholeList("/v1/markets", "after", { query: { limit: 200 } }).data ?? [];
-  const moneyCells = (
-    of: Pick<Position, "asset" | "costAssets" | "valueAssets" | "unknownCostShares">,
-    readyAssets: bigint,
-  ) => {
-    const money = (assets: bigint | string) => <Amount assets={assets} {...coinOf(of.asset)} />;
-    return {
-      cost: of.unknownCostShares === undefined ? money(of.costAssets) : words.unknown,
-      value: of.valueAssets === null ? words.unknown : money(of.valueAssets),
-      claimable: readyAssets === 0n ? undefined : money(readyAssets),
-    };
-  };
-  const prospectCells = (key: string, xirrBps: number | null = null) => {
-    const of = prospects.get(key);
-    return (
-      of && {
-        yearly: (
-          <>
-            <ProspectText of={of} name="yieldBps" />
-            {xirrBps !== null && <small>{words.yearlySoFar(percentText(xirrBps, language))}</small>}
-          </>
-        ),
-        inDefault: <ProspectText of={of} name="lossBps" />,
-      }
-    );
-  };
-  const tranches = portfolio.positions.flatMap((position): Row[] => {
-    const { token, exitPriceWad, valueState = "None", xirrBps } = position;
-    const markets = allMarkets.filter(({ params }) => params.collateralToken === token);
-    const loans = portfolio.loans.filter(({ marketId }) => markets.some(({ id }) => id === marketId));
-    const readyAssets = sum([position.claimableAssets, ...loans.map((loan) => loan.incomeAssets)].map(BigInt));
-    // Shares with a loss may still get a recovery, and posted ones are still to be taken back.
-    const isRepaid = facilityOf(token)?.state === "Closed" && position.lossAssets === "0" && loans.length === 0;
-    if (readyAssets === 0n && (ownShares(position) === 0n || (isRepaid && position.valueAssets === "0"))) return [];
-    const cells = moneyCells(position, readyAssets);
-    return [
-      {
-        ...cells,
-        key: token,
-        holding: (
-          <>
-            <Link href={`/facilities/${position.facility}`}>{titleOf(token) ?? position.facilityName}</Link>
-            <small>{position.symbol}</small>
-          </>
-        ),
-        shares: <Shares position={position} />,
-        value: (
-          <>
-            {cells.value}
-            {exitPriceWad !== null && <ValueNote state={valueState} priceWad={exitPriceWad} />}
-          </>
-        ),
-        ...prospectCells(token, xirrBps),
-        actions: <TrancheActions position={position} markets={markets} loans={loans} isReady={readyAssets > 0n} />,
-      },
-    ];
-  });
-  const vaults = vaultsIn(portfolio).flatMap((vault): Row[] => {
-    const { queuedShares, claimableAssets, shareDecimalCount } = vault;
-    const shares = BigInt(vault.shares) + BigInt(queuedShares);
-    if (shares === 0n && claimableAssets === "0") return [];
-    return [
-      {
-        ...moneyCells(vault, BigInt(claimableAssets)),
-        ...prospectCells(vault.asset),
-        key: vault.asset,
-        holding: (
-          <>
-            {words.vault}
-            <small>{vault.symbol}</small>
-          </>
-        ),
-        shares: (
-          <>
-            {amountText(shares, shareDecimalCount, language)}
-            {queuedShares !== "0" && (
-              <span className="unit">{words.queued(amountText(queuedShares, shareDecimalCount, language))}</span>
-            )}
-          </>
-        ),
-        actions: <VaultActions vault={vault} />,
-      },
-    ];
-  });
-  return [...tranches, ...vaults];
-}
-
-function Shares({ position }: { position: Position }) {
-  const words = useWords(portfolioWords);
-  const { language } = useLanguage();
-  const { postedShares, frozenShares, unlockAt, assetDecimalCount } = position;
   return (
-    <>
-      {amountText(ownShares(position), assetDecimalCount, language)}
-      {postedShares !== "0" && (
-        <div className="unit">{words.posted(amountText(postedShares, assetDecimalCount, language))}</div>
-      )}
-      {frozenShares !== "0" && <span className="unit bad">{words.frozen}</span>}
-      {unlockAt !== null && (
-        <div className="unit">
-          {words.locked} <When at={unlockAt} isLocal />
-        </div>
-      )}
-    </>
+    <Empty title={words.noPositions}>
+      {words.noPositionsHint}
+      <Group justify="center" mt="xs">
+        <Link href="/">{words.toFacilities}</Link>
+      </Group>
+    </Empty>
   );
-}
-
-/** The price behind a value, or why there is none to act on. */
-function ValueNote({ state, priceWad }: { state: NonNullable<Position["valueState"]>; priceWad: string }) {
-  const words = useWords(portfolioWords);
-  const { language } = useLanguage();
-  if (state === "Usable") return <span className="unit">{words.atPrice(priceText(priceWad, language))}</span>;
-  return <span className={state === "Escrow" ? "unit" : "unit warn"}>{words.valueStates[state]}</span>;
 }

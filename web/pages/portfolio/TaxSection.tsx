@@ -1,18 +1,20 @@
 import { Group, NativeSelect, Stack } from "@mantine/core";
 import { useState } from "react";
+import { Link } from "wouter";
 import { taxNotesOf, taxSumsOf } from "../../../server/wording/portfolioFigures.ts";
 import type { BasisMethod, Portfolio, TaxYear } from "../../../server/schemas/money.ts";
 import { TAX_FORMS, taxFilePath, type TaxForm } from "../../../server/schemas/taxForms.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { Hint } from "../../components/Hint.tsx";
 import { FileLink } from "../../components/TableLink.tsx";
-import { Figure, Figures } from "../../components/Figure.tsx";
-import { Fold } from "../../components/Fold.tsx";
+import { Fact } from "../../components/Fact.tsx";
+import { Glyph } from "../../components/Glyph.tsx";
 import { InMoney, Money } from "../../components/Money.tsx";
-import { Section } from "../../components/Section.tsx";
-import { Answered, Empty } from "../../components/States.tsx";
+import { Answered } from "../../components/States.tsx";
+import { markEnglish } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { isNothing } from "./figures.ts";
+import { FlowsTable } from "./FlowsTable.tsx";
 import { portfolioWords } from "./portfolioWords.ts";
 
 const YEARS = 5;
@@ -23,45 +25,67 @@ interface TaxProps {
   onMethod: (method: BasisMethod) => void;
 }
 
-/** A year's statement, and the files for the account's tax return. */
-export function TaxSection({ portfolio: { account, asOfAt }, method, onMethod }: TaxProps) {
+/** A year's statement and tax files with its totals, the links to monthly reports, and the history of the shares. */
+export function TaxSection({ portfolio, method, onMethod }: TaxProps) {
   const words = useWords(portfolioWords);
   const { language } = useLanguage();
+  const { account, asOfAt, positions } = portfolio;
   const thisYear = new Date(Number(asOfAt) * 1000).getUTCFullYear();
   const [year, setYear] = useState(String(thisYear));
+  const [form, setForm] = useState<TaxForm | "pdf">("pdf");
+  const href = taxFilePath(account, year, form, method) + (form === "pdf" ? `&language=${language}` : "");
+  const forms = Object.entries(TAX_FORMS).map(([value, name]) => ({ value, label: markEnglish(name, language) }));
   return (
-    <Section title={words.tax}>
-      <Group>
-        <NativeSelect
-          label={words.year}
-          value={year}
-          onChange={({ currentTarget }) => setYear(currentTarget.value)}
-          data={Array.from({ length: YEARS }, (_, back) => String(thisYear - back))}
-        />
-        <NativeSelect
-          label={words.method}
-          value={method}
-          onChange={({ currentTarget }) => onMethod(currentTarget.value as BasisMethod)}
-          data={Object.entries(words.methods).map(([value, label]) => ({ value, label }))}
-        />
-      </Group>
-      <Group gap={4} my="sm">
-        <FileLink
-          href={`${taxFilePath(account, year, "pdf", method)}&language=${language}`}
-          label={words.statementFile(year)}
-        />
-        {Object.entries(TAX_FORMS).map(([form, name]) => (
-          <FileLink
-            key={form}
-            href={taxFilePath(account, year, form as TaxForm, method)}
-            label={words.taxTable(year, name)}
-          />
-        ))}
-      </Group>
-      <Fold title={words.yearTotals}>
-        <YearTotals account={account} year={year} method={method} />
-      </Fold>
-    </Section>
+    <>
+      <div className="papers">
+        <div>
+          <Group align="end" gap={10} mb={8}>
+            <NativeSelect
+              label={words.year}
+              value={year}
+              onChange={({ currentTarget }) => setYear(currentTarget.value)}
+              data={Array.from({ length: YEARS }, (_, back) => String(thisYear - back))}
+            />
+            <NativeSelect
+              label={words.method}
+              value={method}
+              onChange={({ currentTarget }) => onMethod(currentTarget.value as BasisMethod)}
+              data={Object.entries(words.methods).map(([value, label]) => ({ value, label }))}
+            />
+            <NativeSelect
+              label={words.file}
+              value={form}
+              onChange={({ currentTarget }) => setForm(currentTarget.value as typeof form)}
+              data={[{ value: "pdf", label: words.statementFile }, ...forms]}
+            />
+            <FileLink key={href} href={href} label={words.download} isMain />
+          </Group>
+          <small>{words.otherFiles}</small>
+        </div>
+        <div>
+          <h2>{words.yearTotals(year)}</h2>
+          <YearTotals account={account} year={year} method={method} />
+        </div>
+        {positions.length > 0 && (
+          <div>
+            <h2>{words.reports}</h2>
+            {[...new Map(positions.map((one) => [one.facility, one.facilityName]))].map(([address, name]) => (
+              <p key={address}>
+                <Link className="link" href={`/facilities/${address}#/reports`}>
+                  {name} <Glyph name="arrow" />
+                </Link>
+              </p>
+            ))}
+          </div>
+        )}
+      </div>
+      {positions.length > 0 && (
+        <>
+          <h2>{words.history}</h2>
+          <FlowsTable account={account} method={method} portfolio={portfolio} />
+        </>
+      )}
+    </>
   );
 }
 
@@ -76,7 +100,7 @@ function YearTotals({ account, year, method }: { account: string; year: string; 
     <Answered
       of={tax}
       isEmpty={({ totals }) => totals.flatMap(shownSums).length === 0}
-      empty={<Empty title={words.noTax} />}
+      empty={<Hint>{words.noTax}</Hint>}
     >
       {({ totals }) => (
         <Stack gap="sm">
@@ -84,16 +108,16 @@ function YearTotals({ account, year, method }: { account: string; year: string; 
             .filter((total) => shownSums(total).length > 0)
             .map((total) => (
               <InMoney key={total.asset} of={{ decimalCount: total.assetDecimalCount, unit: total.assetSymbol }}>
-                <Figures perRow={3}>
+                <dl className="facts">
                   {shownSums(total).map(({ title, assets }) => (
-                    <Figure key={title.en} label={title[language]}>
+                    <Fact key={title.en} label={title[language]}>
                       {assets === null ? words.unknown : <Money assets={assets} />}
-                    </Figure>
+                    </Fact>
                   ))}
-                </Figures>
+                </dl>
               </InMoney>
             ))}
-          <Hint>
+          <Hint isSmall>
             {taxNotesOf(totals)
               .map((note) => note[language])
               .join(" ")}

@@ -1,0 +1,165 @@
+import { expect } from "chai";
+import { Wallet } from "ethers";
+import type { Page } from "playwright-core";
+
+import { send } from "../../server/protocol/contracts.ts";
+import type { Portfolio } from "../../server/schemas/money.ts";
+import { TestStable__factory } from "../../types/factories/mocks/TestStable__factory.ts";
+import { act, numberOf } from "./borrowing.ts";
+import { axeFindings, lookAt } from "./looking.ts";
+import { addYen, changeAnswers, YEN } from "./portfolioStates.ts";
+import { theStage, type Newcomer, type Stage } from "./stage.ts";
+import { clipped, connect, settled } from "./visiting.ts";
+
+// Portfolio with a real loan near its limit, and in the states that the demo does not reach.
+
+describe("the portfolio", function () {
+  this.timeout(1_200_000);
+  let stage: Stage;
+  let investor: Newcomer;
+  let page: Page;
+  let real: Portfolio;
+
+  const open = async () => {
+    await page.goto("/portfolio");
+    await page.getByText("What do I own?").first().waitFor();
+    await settled(page);
+    return await page.innerText("main");
+  };
+  const tasks = () => page.locator(".task h2").allInnerTexts();
+  const check = async () => expect([...(await clipped(page)), ...(await axeFindings(page))]).to.deep.equal([]);
+  const changeLoan = (fields: Partial<Portfolio["loans"][number]>, wealth = {}) =>
+    changeAnswers(page, {
+      portfolio: () => ({ loans: [{ ...real.loans[0], ...fields }], wealth: [{ ...real.wealth[0], ...wealth }] }),
+    });
+
+  before(async () => {
+    stage = await theStage();
+    investor = await stage.tryAs("investor");
+    ({ page } = investor);
+    await page.goto(`/markets/${stage.job.world.deployment.facilities[0]!.markets[0]!.id}`);
+    await page.getByRole("textbox", { name: "You pledge" }).fill("10000");
+    await page.getByRole("textbox", { name: "You borrow" }).fill("5500");
+    await act(page, "Review loan");
+    await stage.job.program.follow();
+    real = (await (await page.request.get(`/v1/accounts/${investor.account}/portfolio`)).json()) as Portfolio;
+  });
+  afterEach(async () => {
+    await page.unrouteAll({ behavior: "ignoreErrors" });
+    expect(investor.complaints.splice(0)).to.deep.equal([]);
+  });
+  after(() => investor.context.close());
+
+  it("leads with what is owned after debt, and ends its table with the net value", async () => {
+    const text = await open();
+    const figure = (pattern: RegExp) => numberOf(pattern.exec(text)![1]!);
+    const own = figure(/What do I own\?\s+([\d,.]+)\s+after debt/);
+    expect(own).to.be.closeTo(Number(real.wealth[0]!.netAssets) / 1e6, 1);
+    const parts = figure(/Investments\s+(\S+)/) + figure(/Ready to claim\s+(\S+)/) - figure(/Debt\s+−(\S+)/);
+    expect([parts, figure(/Yours after debt[^]+?\n\s*([\d,.]+)\s/)].map((one) => one.toFixed(2))).to.deep.equal(
+      Array(2).fill(own.toFixed(2)),
+    );
+    expect(figure(/with cash\s+(\S+)/) - figure(/Cash in your wallet\s+([\d,.]+)/)).to.be.closeTo(own, 0.001);
+    expect(text).to.match(/10,000 shares \(RB1A\), all pledged/);
+    expect(text).to.contain("Yields are at today's value");
+    expect(await tasks(), "a calm loan is no task").to.have.length(1);
+
+    await page.getByRole("button", { name: "Show as a table" }).click();
+    const payments = page.getByRole("region", { name: "Coming payments" }).locator("tbody tr");
+    expect(await payments.count()).to.equal(figure(/Payments left\s+(\d+)/));
+    await check();
+  });
+
+  it("counts pledged shares on the facility's page too, whose yield names its price", async () => {
+    await page.goto(`/facilities/${stage.performing}`);
+    const link = page.getByRole("link", { name: "10,000.00 pledged" });
+    expect(await link.getAttribute("href")).to.contain(real.loans[0]!.marketId);
+    await page.getByTestId("tranche-0").getByText("At the asked price").waitFor();
+  });
+
+  it("warns of a loan near its limit, and fits every screen in both languages and schemes", async () => {
+    const claimableAssets = String(BigInt(real.wealth[0]!.claimableAssets) + 420_000_000n);
+    await changeLoan({ healthWad: "1160000000000000000", incomeAssets: "420000000" }, { claimableAssets });
+    expect(await open()).to.match(
+      /nearing its limit\s+It can be liquidated if your shares' price falls by 13\.7%\..+ by \w+ \d+, 20\d\d .+\s+66\.4% loan to value\s+59%: suggested\s+77%: limit\s+Repay with the payments\s+420\.00 brings it to 5\d\.\d%[^]+420\.00 of it comes from the pledged shares/,
+    );
+    await lookAt(page, "portfolio-loan");
+  });
+
+  it("offers to repay a calm loan with its payments, before it offers to claim them", async () => {
+    await changeLoan({ incomeAssets: "420000000" });
+    await open();
+    expect(await page.locator(".task button").allInnerTexts()).to.deep.equal(["Repay with the payments", "Claim all"]);
+  });
+
+  it("calls nothing unknown while an answer is on its way", async () => {
+    for (const path of [/\/v1\/markets\?/, /\/v1\/facilities\?/, /\/(calendar|outcomes|value)$/]) {
+      const { promise: released, resolve } = Promise.withResolvers<void>();
+      await page.route(path, (route) => released.then(() => route.continue()));
+      await page.goto("/portfolio");
+      await page.getByText("Amounts in tUSD").waitFor();
+      await page.waitForTimeout(1000);
+      expect(await page.locator("main [aria-busy=true]").count(), String(path)).to.be.above(0);
+      expect(await page.innerText("main"), String(path)).to.not.match(/unknown|not known|No payment|not be checked/);
+      resolve();
+      await page.unrouteAll({ behavior: "wait" });
+    }
+  });
+
+  it("puts a deal in default first, and promises nothing for it", async () => {
+    const position = { ...real.positions[0]!, valueAssets: null, exitPriceWad: null, valueState: "None" };
+    const defaulted = { state: "Enforcement", arrears: { totalAssets: "5000000000", sinceAt: real.asOfAt, parts: [] } };
+    await changeAnswers(page, {
+      portfolio: () => ({
+        positions: [position],
+        totals: [{ ...real.totals[0], valueAssets: null }],
+        loans: [{ ...real.loans[0], healthWad: null }],
+        wealth: [{ ...real.wealth[0], classAssets: null, netAssets: null, netValueAssets: null }],
+      }),
+      facilities: ({ items }) => ({
+        items: items.map((one) => (one.address === stage.performing ? { ...one, ...defaulted } : one)),
+      }),
+      value: ({ classes }) => ({ classes: classes.map((one) => ({ ...one, isUsable: false })) }),
+    });
+    const text = await open();
+    expect((await tasks()).slice(0, 3)).to.deep.equal([
+      "Rackbond One: Enforcement",
+      "Your pledged shares have no valid price",
+      "Rackbond One · Senior: There is no appraisal",
+    ]);
+    expect(text).to.match(/behind by 5,000\.00[^]+own\?\s+not known[^]+earned\?\s+not known[^]+next\?\s+not known/);
+    expect(text).to.match(/with cash\s+not known[^]+There is no schedule/);
+    await lookAt(page, "portfolio-default");
+  });
+
+  it("keeps yen apart from dollars", async () => {
+    const inDollars = (await open().then(() => page.getByTestId("in-tUSD").locator(".answers").innerText())).split(
+      "\n",
+    );
+    await addYen(page, stage.performing);
+    await open();
+    const [dollars, yen] = [page.getByTestId("in-tUSD"), page.getByTestId(`in-${YEN}`)];
+    const ownOf = (lines: string[]) => numberOf(lines[1]!);
+    expect(ownOf((await dollars.locator(".answers").innerText()).split("\n"))).to.be.closeTo(ownOf(inDollars), 1);
+    expect(await dollars.innerText()).to.not.contain("¥");
+    expect(await yen.innerText())
+      .to.match(/What do I own\?\s+¥1,5\d\d,\d{3}\s[^]+What comes next\?\s+¥31,\d{3}\s/)
+      .and.not.contain("Your loan");
+    expect((await tasks())[0]).to.match(/^[\d.]+ tUSD and ¥3\d,\d{3} are ready to claim$/);
+    await lookAt(page, "portfolio-yen");
+  });
+
+  it("shows only the cash and the way to the facilities to an account without holdings", async () => {
+    const { provider, world } = stage.job;
+    const wallet = Wallet.createRandom();
+    const coin = TestStable__factory.connect(world.deployment.addresses.asset, world.cast.lender.connect(provider));
+    await send(coin.mint(wallet.address, 250_000_000n));
+    const visitor = await stage.visit("/portfolio", { wallet: new Wallet(wallet.privateKey) });
+    await connect(visitor);
+    await visitor.page.getByText("250.00").waitFor();
+    await visitor.page.getByText("You have no shares").waitFor();
+    expect(await visitor.page.innerText("main")).to.not.match(/What do I own|Statements/);
+    await lookAt(visitor.page, "portfolio-empty");
+    await visitor.context.close();
+  });
+});

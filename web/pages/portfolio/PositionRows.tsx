@@ -1,0 +1,257 @@
+import { Badge, Table } from "@mantine/core";
+import type { ReactNode } from "react";
+import { Link } from "wouter";
+import { ownProspectOf } from "../../../server/model/netValue.ts";
+import { WAD } from "../../../server/protocol/units.ts";
+import type { FacilityLoan } from "../../../server/schemas/money.ts";
+import { percentExactText, percentUpText } from "../../../server/wording/ratios.ts";
+import { useAnswer } from "../../api/api.tsx";
+import { StateBadge } from "../../components/Badges.tsx";
+import { useMoney } from "../../components/Money.tsx";
+import { When } from "../../components/When.tsx";
+import { amountText, bpsOfWad, percentText, priceText } from "../../format.ts";
+import { useLanguage, useWords } from "../../language.tsx";
+import { ProspectText } from "../../parts/tranche/ProspectPair.tsx";
+import { useTrancheTitle } from "../../parts/tranche/useTrancheTitle.ts";
+import { Bare, useBareText } from "./amounts.tsx";
+import { ownShares, type Loan, type VaultPosition } from "./figures.ts";
+import { findMarket, type Books, type HeldTranche } from "./holdings.ts";
+import { portfolioWords } from "./portfolioWords.ts";
+import { To, TrancheActions, VaultActions } from "./PositionActions.tsx";
+import { isTroubled, judgeLoan, measureLoan } from "./tasks.ts";
+import type { Prospects } from "./useProspects.ts";
+
+export const FIGURE_COLUMNS = ["cost", "value", "yearly", "inDefault"] as const;
+
+interface RowProps extends Partial<Record<(typeof FIGURE_COLUMNS)[number], ReactNode>> {
+  title: ReactNode;
+  /** The second line, below the title. */
+  note?: ReactNode;
+  actions?: ReactNode;
+  className?: string;
+}
+
+export function Row({ title, note, actions, className, ...figures }: RowProps) {
+  return (
+    <Table.Tr className={className}>
+      <Table.Td className="wraps">
+        {title}
+        {note !== undefined && <small>{note}</small>}
+      </Table.Td>
+      {FIGURE_COLUMNS.map((column) => (
+        <Table.Td key={column} className="end" data-column={column}>
+          {figures[column]}
+        </Table.Td>
+      ))}
+      <Table.Td data-column="actions">{actions !== undefined && <div>{actions}</div>}</Table.Td>
+    </Table.Tr>
+  );
+}
+
+/** The amount below a loss in percent. */
+export function Lost({ assets }: { assets: bigint | null }) {
+  return (
+    Boolean(assets) && (
+      <small>
+        <Bare assets={-assets!} isEstimate />
+      </small>
+    )
+  );
+}
+
+function showProspect(of: ReturnType<Prospects["get"]>, yieldNote?: string | false) {
+  return (
+    of && {
+      yearly: (
+        <>
+          <ProspectText of={of} name="yieldBps" />
+          {yieldNote && <small>{yieldNote}</small>}
+        </>
+      ),
+      inDefault: (
+        <>
+          <ProspectText of={of} name="lossBps" />
+          <Lost assets={ownProspectOf([of], []).lostAssets} />
+        </>
+      ),
+    }
+  );
+}
+
+/** Writes a number of shares, without decimals if it is whole. */
+function useSharesText(): (shares: bigint | string, decimalCount: number) => string {
+  const { language } = useLanguage();
+  return (shares, decimalCount) => amountText(shares, decimalCount, language).replace(/\.00$/, "");
+}
+
+interface HoldingProps {
+  prospects: Prospects;
+  /** Several holdings have money ready, so each shows its own, with a button. */
+  claimsApart: boolean;
+}
+
+export function TrancheRow({ of, prospects, claimsApart }: HoldingProps & { of: HeldTranche }) {
+  const words = useWords(portfolioWords);
+  const { language } = useLanguage();
+  const [text, sharesText] = [useBareText(), useSharesText()];
+  const { position, facility, markets, loans, readyAssets } = of;
+  const { token, shares, postedShares, frozenShares, unlockAt, exitPriceWad, valueState = "None", xirrBps } = position;
+  const title = useTrancheTitle()(token) ?? position.facilityName;
+  const count = (some: bigint | string) => sharesText(some, position.assetDecimalCount);
+  const hasClaim = claimsApart && readyAssets > 0n;
+  const yieldNote =
+    xirrBps === null
+      ? facility?.state === "Raising" && words.atIssue
+      : words.yearlySoFar(percentText(xirrBps, language));
+  return (
+    <Row
+      title={
+        <>
+          <Link href={`/facilities/${position.facility}`}>{title}</Link>{" "}
+          {facility && isTroubled(facility) && (
+            <StateBadge
+              state={facility.state}
+              isInArrears={facility.arrears !== null}
+              isUnwound={facility.unwoundAt !== null}
+            />
+          )}
+        </>
+      }
+      note={
+        <>
+          {words.sharesOf(count(ownShares(position)), position.symbol)}
+          {postedShares !== "0" && (shares === "0" ? words.allPosted : words.posted(count(postedShares)))}
+          {frozenShares !== "0" && <span className="bad">{words.frozenShares(count(frozenShares))}</span>}
+          {hasClaim && words.toClaim(text(readyAssets))}
+          {unlockAt !== null && (
+            <>
+              {words.locked} <When at={unlockAt} isLocal />
+            </>
+          )}
+        </>
+      }
+      cost={<Bare assets={position.unknownCostShares === undefined ? position.costAssets : null} />}
+      value={
+        <>
+          <Bare assets={position.valueAssets} />
+          {valueState === "Usable" ? (
+            exitPriceWad !== null && <small>{words.atPrice(priceText(exitPriceWad, language))}</small>
+          ) : (
+            <small className={valueState === "Escrow" ? "" : "warn"}>{words.valueStates[valueState]}</small>
+          )}
+        </>
+      }
+      {...showProspect(prospects.get(token), yieldNote)}
+      actions={<TrancheActions position={position} markets={markets} loans={loans} hasClaim={hasClaim} />}
+    />
+  );
+}
+
+export function VaultRow({ of, prospects, claimsApart }: HoldingProps & { of: VaultPosition }) {
+  const words = useWords(portfolioWords);
+  const { language } = useLanguage();
+  const { decimalCount } = useMoney();
+  const [text, sharesText] = [useBareText(), useSharesText()];
+  const { asset, queuedShares, valueAssets, claimableAssets, shareDecimalCount } = of;
+  const code = useAnswer("/v1/deployment").data?.vaults?.find((one) => one.asset === asset)?.code;
+  const href = code === undefined ? "/vault" : `/vault?currency=${code}`;
+  const shares = BigInt(of.shares) + BigInt(queuedShares);
+  const scaledAssets = (BigInt(valueAssets) * WAD * 10n ** BigInt(shareDecimalCount)) / 10n ** BigInt(decimalCount);
+  const hasClaim = claimsApart && claimableAssets !== "0";
+  return (
+    <Row
+      title={<Link href={href}>{words.vault}</Link>}
+      note={
+        <>
+          {words.sharesOf(sharesText(shares, shareDecimalCount), of.symbol)}
+          {queuedShares !== "0" && words.queued(sharesText(queuedShares, shareDecimalCount))}
+          {hasClaim && words.toClaim(text(claimableAssets))}
+        </>
+      }
+      cost={<Bare assets={of.unknownCostShares === undefined ? of.costAssets : null} />}
+      value={
+        <>
+          <Bare assets={valueAssets} />
+          {shares > 0n && <small>{words.atPrice(priceText(scaledAssets / shares, language))}</small>}
+        </>
+      }
+      {...showProspect(prospects.get(asset))}
+      actions={<VaultActions vault={of} href={href} hasClaim={hasClaim} />}
+    />
+  );
+}
+
+interface MarketProps {
+  books: Books;
+  of: Loan;
+}
+
+function useCollateralName({ books, of }: MarketProps): string {
+  const { market } = useWords(portfolioWords);
+  return useTrancheTitle()(findMarket(books, of)?.params.collateralToken) ?? (of.symbol || market);
+}
+
+export function LentRow({ prospects, ...props }: MarketProps & { prospects: Prospects }) {
+  const words = useWords(portfolioWords);
+  const { marketId, supplyAssets } = props.of;
+  return (
+    <Row
+      title={<Link href={`/markets/${marketId}?tab=lend`}>{words.moneyLent}</Link>}
+      note={words.lentAgainst(useCollateralName(props))}
+      value={<Bare assets={supplyAssets} />}
+      {...showProspect(prospects.get(marketId))}
+      actions={<To href={`/markets/${marketId}?tab=lend&withdraw`} text={words.withdraw} />}
+    />
+  );
+}
+
+/** A loan in a market, or shares that are pledged there without one. */
+export function LoanRow({ books, of }: MarketProps) {
+  const words = useWords(portfolioWords);
+  const { language } = useLanguage();
+  const [name, href] = [useCollateralName({ books, of }), `/markets/${of.marketId}`];
+  if (of.borrowAssets === "0")
+    return (
+      <Row
+        title={<Link href={href}>{words.pledge}</Link>}
+        note={name}
+        actions={<To href={`${href}?tab=repay`} text={words.takeBack} />}
+      />
+    );
+  const [market, state] = [findMarket(books, of), judgeLoan(of)];
+  const ltvBps = measureLoan(of, market);
+  const limit = market === undefined ? words.unknown : percentExactText(bpsOfWad(market.params.lltv));
+  return (
+    <Row
+      title={
+        <>
+          <Link href={href}>{words.loan}</Link>{" "}
+          {state !== undefined && (
+            <Badge color={state === "over" || state === "tight" ? "red" : "yellow"} className="badge">
+              {words.loanStates[state]}
+            </Badge>
+          )}
+        </>
+      }
+      note={words.loanTerms(name, ltvBps === null ? words.unknown : percentUpText(ltvBps, 1), limit)}
+      value={<Bare assets={-BigInt(of.borrowAssets)} />}
+      yearly={words.costs(percentText(of.borrowRateBps, language))}
+      inDefault={<span className="dim">{words.stillOwed}</span>}
+      actions={<To href={`${href}?tab=repay`} text={words.repay} />}
+    />
+  );
+}
+
+export function FacilityLoanRow({ of }: { of: FacilityLoan }) {
+  const words = useWords(portfolioWords);
+  const { language } = useLanguage();
+  return (
+    <Row
+      title={<Link href={`/facilities/${of.facility}`}>{of.facilityName}</Link>}
+      note={words.onHardware}
+      value={<Bare assets={-BigInt(of.owedAssets)} />}
+      yearly={words.costs(percentText(of.rateBps, language))}
+      inDefault={<span className="dim">{words.stillOwed}</span>}
+    />
+  );
+}
