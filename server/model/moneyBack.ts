@@ -19,8 +19,11 @@ export interface MoneyBack {
   readonly roomAssets: bigint;
 }
 
-/** Why no time is known: a class can still be drawn on or has no valid value, or the schedules never pay enough. */
-export type NoMoneyBack = "undrawn" | "unvalued" | "unscheduled";
+/**
+ * Why no time is known: a class can still be drawn on or has no valid value, the schedules never pay enough, or the
+ * payment that would complete the request is late.
+ */
+export type NoMoneyBack = "undrawn" | "unvalued" | "unscheduled" | "overdue";
 
 /** A new request at the end of the queue, or one that waits in it ahead of `laterShares`. */
 export type AskedShares = { readonly addedShares: bigint } | { readonly laterShares: bigint };
@@ -42,7 +45,9 @@ export function estimateMoneyBack(vault: Vault, outlook: VaultOutlook, asked: As
   const isNew = "addedShares" in asked;
   const waitingShares = BigInt(vault.pendingShares) + (isNew ? asked.addedShares : -asked.laterShares);
   const back = findLastFill(vault, outlook, min(waitingShares, BigInt(vault.totalShares)));
-  if (back === undefined) return "unscheduled";
+  // A vault that is worth nothing fills no request.
+  if (back === undefined || vault.exitAssets === "0") return "unscheduled";
+  if (back.inflowCount > 0 && back.at <= BigInt(outlook.asOfAt)) return "overdue";
   return { ...back, at: max(back.at, findEarliestFill(vault, BigInt(outlook.asOfAt), isNew)) };
 }
 

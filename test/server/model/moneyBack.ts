@@ -67,6 +67,13 @@ describe("the time at which the vault pays a request in full", () => {
     expect(findTime(1n, { steps })).to.equal(HOUR_SEC + 2 * DAY_SEC);
   });
 
+  it("is not known if the payment that completes it is late, or if the vault is worth nothing", () => {
+    const late = { asOfAt: String(YEAR_SEC + 1) };
+    const times = [1_000n, 1_001n, 22_000n].map((shares) => findTime(shares, {}, late));
+    expect(times).to.deep.equal([YEAR_SEC + 1 + HOUR_SEC, "overdue", 2 * YEAR_SEC]);
+    expect(findTime(1n, { exitAssets: "0", cashAssets: "0" }, { incomeAssets: "0" })).to.equal("unscheduled");
+  });
+
   it("is not known before the draws, without a valid value, or beyond what is scheduled", () => {
     expect(findTime(1n, { undrawnClassTokens: ["0x1"] })).to.equal("undrawn");
     expect(findTime(1n, { isUsable: false })).to.equal("unvalued");

@@ -11,6 +11,8 @@ import { claimAllPlan } from "../../../server/actions/shares/claimAll.ts";
 import { unitOf } from "../../../server/actions/stablecoin/wallet.ts";
 import type { Portfolio } from "../../../server/schemas/money.ts";
 import type { Program } from "../../../server/local.ts";
+import type { Hex } from "../../../server/protocol/bytes.ts";
+import { vaultOutlookOf } from "../../../server/readmodel/markets/vaultOutlook.ts";
 import type { CalendarDate } from "../../../server/schemas/facilities.ts";
 import type { VaultOutlook } from "../../../server/schemas/vaultOutlook.ts";
 import type * as exchange from "../../../server/schemas/exchange.ts";
@@ -401,6 +403,16 @@ describe("read model of capital", () => {
         1,
         0.001,
       );
+    });
+
+    it("counts a tranche without a schedule apart from its inflows", async () => {
+      const [holding] = (await get<Page<exchange.VaultHolding>>("/v1/vault/holdings")).items;
+      const { number, hash, timestamp } = await head();
+      const block = { number: BigInt(number), hash: hash as Hex, time: BigInt(timestamp) };
+      const facts = { head: block, allocators: [], curators: [], calendars: new Map() };
+      const prices = { before: () => Promise.resolve(undefined), listUntil: () => Promise.resolve([]) };
+      const outlook = await vaultOutlookOf(facts, contracts, prices);
+      expect(outlook).to.deep.include({ inflows: [], unscheduledAssets: holding!.exitAssets });
     });
 
     it("shows batches to all, and requests to who made them", async () => {

@@ -106,7 +106,7 @@ export function PaidInFull({ formatter, outlook, asked }: Omit<WaitsProps, "own"
       <b>
         <When at={back.at} isDateOnly />
       </b>
-      <small>{isSoon(back, outlook) || dayCount <= 0 ? words.soon : span}</small>
+      <small>{isSoon(back, outlook) ? words.soon : span}</small>
     </>
   );
 }
