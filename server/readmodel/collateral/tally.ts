@@ -10,7 +10,7 @@ import { openArchive, type Archive, type ArchivePlace } from "../../store/archiv
 import { filesIn, type Files } from "../../store/files.ts";
 import type { CollateralLot } from "./facts.ts";
 import { openHostTally, type HostTally, type Places, type PledgedHost } from "./hostTally.ts";
-import { NO_USE, addRow, dayOf, useIn, type Row, type Use } from "./use.ts";
+import { NO_USE, addRow, dayOf, hasServed, useIn, type Row, type Use } from "./use.ts";
 
 // Adds up published readings by GPU, lot and day. It holds one hour at a time, so memory does not grow with the hours.
 
@@ -77,7 +77,7 @@ export async function tallyOf(place: ArchivePlace, plan: TallyPlan): Promise<Tal
       const uses = counted.has(lot) ? [lot.use, ...sums] : [];
       for (const device of devices) {
         const gpu = lot.byAnchor.get(device.deviceId);
-        if (gpu !== undefined && Number(device.availableSec) + Number(device.curtailedSec) > 0) {
+        if (gpu !== undefined && hasServed(device)) {
           gpu.lastEpoch = epoch;
           if (uses.length > 0) gpu.seenCount++;
         }
@@ -137,7 +137,7 @@ function without(gpus: ReadonlySet<Gpu>, others: ReadonlySet<Gpu>): Gpu[] {
 }
 
 /** An hour's readings. Lines have only one form, so those of other lots need not be parsed. */
-async function* readingsOf(
+export async function* readingsOf(
   files: Pick<Files, "has" | "open">,
   archive: Archive,
   { epoch, dataHash }: TallyPlan["hours"][number],

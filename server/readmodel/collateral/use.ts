@@ -1,11 +1,13 @@
 import { isActiveUnallocated } from "../../protocol/telemetry/basis.ts";
+import type { Meter } from "../../protocol/telemetry/meter.ts";
 import {
   FLAG_SEALED,
   FLAG_SM_UNKNOWN,
+  isSealed,
   type DeviceHour,
   type DeviceHourJson,
 } from "../../protocol/telemetry/reading.ts";
-import { DAY_SEC, epochStartAt } from "../../protocol/units.ts";
+import { DAY_SEC, MJ_PER_WH, epochStartAt } from "../../protocol/units.ts";
 
 // Sums of GPU time and energy.
 
@@ -50,6 +52,10 @@ export function isProfiled({ smActiveMilliSec, flagsBitmap }: Row): boolean {
   return Number(smActiveMilliSec) > 0 || (flagsBitmap & (FLAG_SM_UNKNOWN | FLAG_SEALED)) === 0;
 }
 
+export function hasServed({ availableSec, curtailedSec }: Row): boolean {
+  return Number(availableSec) + Number(curtailedSec) > 0;
+}
+
 export function addRow(uses: readonly Use[], row: Row): void {
   const availableSec = Number(row.availableSec);
   const profiledSec = isProfiled(row) ? availableSec : 0;
@@ -65,4 +71,25 @@ export function addRow(uses: readonly Use[], row: Row): void {
     use.energyMJ += energyMJ;
     use.flagsBitmap |= row.flagsBitmap;
   }
+}
+
+const TIMES = Object.keys(NO_USE).filter((name) => name.endsWith("Sec")) as Extract<keyof Use, `${string}Sec`>[];
+
+export function addUse(one: Use, other: Use): Use {
+  const sum = { ...one, energyMJ: one.energyMJ + other.energyMJ, flagsBitmap: one.flagsBitmap | other.flagsBitmap };
+  for (const name of TIMES) sum[name] += other[name];
+  return sum;
+}
+
+/**
+ * Whether readings add up to what their hours added to a meter. A meter carries parts of a Wh or second to the next hour,
+ * so each unbroken run of hours can be off by one.
+ */
+export function isSameAsGrowth(use: Use, growth: Meter, runCount: number): boolean {
+  const isCarried = (rest: bigint) => Math.abs(Number(rest)) <= runCount;
+  const isSameLoad =
+    BigInt(use.allocatedSec) === growth.allocatedGpuSec &&
+    isCarried(BigInt(use.activeMilliSec) / 1000n - growth.smActiveGpuSec) &&
+    isCarried(use.energyMJ / MJ_PER_WH - growth.gpuEnergyWh);
+  return BigInt(use.availableSec) === growth.availableGpuSec && (isSealed(use) || isSameLoad);
 }
