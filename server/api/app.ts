@@ -60,6 +60,7 @@ import { powerRoutes } from "./routes/power/programmes.ts";
 import { proofRoutes } from "./routes/proofs.ts";
 import { prospectusRoutes } from "./routes/prospectuses.ts";
 import { readingRoutes } from "./routes/readings.ts";
+import { recordRoutes } from "./routes/record.ts";
 import { registryRoutes } from "./routes/registry.ts";
 import { reportRoutes } from "./routes/reports.ts";
 import { serviceRoutes } from "./routes/service.ts";
@@ -269,6 +270,8 @@ export async function buildApp(options: AppOptions): Promise<Api> {
     exchangeRoutes(app, sources);
     collateralRoutes(app, sources, options.loans);
     if (options.loans !== undefined) monitorRoutes(app, options.loans);
+    // A monitor's readings tell unknown time from downtime, which the service record does not.
+    if (options.monitor === undefined) recordRoutes(app, sources);
     credentialRoutes(app, sources);
     draftRoutes(app, sources);
     invoiceRoutes(app, sources, documents, config);

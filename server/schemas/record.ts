@@ -13,7 +13,7 @@ import {
   strict,
 } from "../protocol/schemaTypes.ts";
 
-// A lot's service record: how each of its GPUs served in the Final days (docs/reference/methods.md).
+// A lot's service record: how each of its GPUs served in the Final days (docs/reference/methods.md#the-service-record).
 
 const described = (description: string) => ({ ...strict, description });
 const figure = (description: string) => orNull(Type.String({ ...U64, description }));
@@ -130,7 +130,9 @@ export const RecordSchema = Type.Object(
           month: Month,
           fromEpoch: U64,
           toEpoch: U64,
-          isPending: Type.Boolean({ description: "not yet read; otherwise the server lacks a file" }),
+          isPending: Type.Boolean({
+            description: "not yet read; otherwise a file is missing, or the lot has had too many GPUs",
+          }),
         },
         described("hours that are unknown, which is neither service nor downtime"),
       ),

@@ -23,6 +23,17 @@ import { INCOME_CATEGORIES } from "../../protocol/leasing/incomeCategories.ts";
 import { readViewingKeys } from "../../keys/viewingKeys.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { portalOracles } from "../portalOracles.ts";
+import { portalOf } from "../portalDefault.ts";
+import { startRecomputing } from "./recomputing.ts";
+import {
+  compareRecords,
+  describeExtent,
+  fetchRecord,
+  recordLines,
+  writingRecord,
+  type RecordResult,
+  type Table,
+} from "./record.ts";
 import { disputeLines, sealedLines, writingOpened } from "./sealed.ts";
 
 /** The parameters of an audit. */
@@ -39,6 +50,12 @@ export interface AuditRequest extends Pick<AuditOptions, "viewingKeys" | "onOpen
   readonly onProgress: (text: string) => void;
   /** Called for each epoch after its check. */
   readonly onAudited?: (filed: FiledEpoch) => void;
+  /** A lot whose service record is recomputed, saved, and compared with a server's. */
+  readonly record?: {
+    readonly lotId: bigint;
+    readonly served: Table | undefined;
+    readonly save: (rows: Table["rows"]) => void;
+  };
 }
 
 /** The result of an audit. */
@@ -52,6 +69,8 @@ export interface AuditResult extends AuditTotals {
   readonly income: (IncomeTotals & { readonly decimalCount: number }) | undefined;
   /** With viewing keys: the scopes of those that covered no sealed reading. */
   readonly unusedKeys?: readonly string[];
+  /** If a record was asked for; null if differences kept it from being made. */
+  readonly record?: RecordResult | null;
   readonly byteCount: number;
   readonly seconds: number;
 }
@@ -81,11 +100,14 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
   };
   const keys = new WeakMap<RegisteredNode, ReturnType<typeof keyOf>>();
   const events = await chain.completeEvents((block, head) => onProgress(`reading events: block ${block} of ${head}`));
+  let recomputing: ReturnType<typeof startRecomputing> | undefined;
   const auditor = startAudit({
     names,
     onDifference,
     viewingKeys: request.viewingKeys,
     onOpened: request.onOpened,
+    // A false report can have counters that fall.
+    onReport: (report, readings) => (differences.length === 0 ? recomputing?.addReport(report, readings) : undefined),
     domain: readingDomain(chainId, telemetry),
     registryEvents: events.filter(({ contract }) => contract === "registry"),
     file: (kind, hash, check) => files!.file(kind, hash, check),
@@ -99,10 +121,20 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
   let counts = { rolledBackCount: 0, recordedCount: 0 };
   let audited: readonly { epoch: bigint }[] = [];
   let income: AuditResult["income"];
+  let record: RecordResult | null = null;
   try {
     const ofTelemetry = events.filter(({ contract }) => contract === "telemetry");
-    const { filed, rolledBackCount, recordedCount } = telemetryHistory(ofTelemetry, names, onDifference);
+    const { filed, rolledBackCount, recordedCount, findFinalEpoch } = telemetryHistory(
+      ofTelemetry,
+      names,
+      onDifference,
+    );
     counts = { rolledBackCount, recordedCount };
+    if (request.record !== undefined) {
+      const { lotId, served } = request.record;
+      const finalEpoch = findFinalEpoch(await chain.readHeadAt());
+      recomputing = startRecomputing({ lotId, events, files: files!, finalEpoch, served: served?.record });
+    }
     const published = files === undefined ? [] : filed;
     await auditor.startAfter(published.filter(({ epoch }) => epoch < fromEpoch));
     const chosen = published.filter(({ epoch }) => epoch >= fromEpoch && (toEpoch === undefined || epoch <= toEpoch));
@@ -113,6 +145,17 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
       audited = chosen.slice(0, place + 1);
       await auditor.audit(one);
       request.onAudited?.(one);
+    }
+    if (recomputing !== undefined && differences.length === 0) {
+      const { served, save } = request.record!;
+      const own = recomputing.tabulateWhole();
+      save(own.rows);
+      record = {
+        rowCount: own.rows.length,
+        ...describeExtent(own.record),
+        served: served ? describeExtent(served.record) : null,
+      };
+      if (served !== undefined) compareRecords(recomputing.tabulateAsServed(), served, onDifference);
     }
     const { asset, computeIndex } = deployment.addresses;
     const decimalCount = await chain.decimalCountOf(asset);
@@ -145,6 +188,7 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
     ...auditor.totals,
     ...(request.viewingKeys && { unusedKeys: [...auditor.unusedKeys] }),
     income,
+    ...(request.record && { record }),
     firstEpoch: audited[0]?.epoch,
     lastEpoch: audited.at(-1)?.epoch,
     byteCount: chain.byteCount() + (files?.byteCount() ?? 0),
@@ -163,6 +207,8 @@ interface AuditFlags {
   allowPrivate?: boolean;
   viewingKey?: string;
   opened?: string;
+  lot?: string;
+  record?: string;
   json?: boolean;
 }
 
@@ -198,9 +244,21 @@ export function auditCommand(): Command {
     )
     .option("--viewing-key <file>", "file of keys; opens and checks the sealed readings that they cover")
     .option("--opened <file>", "with --viewing-key: save the opened figures in this new CSV file")
+    .option("--lot <id>", "with --record: the lot")
+    .addOption(
+      new Option(
+        "--record <file>",
+        "save the lot's service record in this new CSV file, and compare it with that of --api",
+      ).conflicts(["from", "to", "incomeOnly"]),
+    )
     .option("--allow-private", "allow files from this machine and from private networks")
     .option("--json", "print the result as JSON")
     .action(async (given: AuditFlags, own: Command) => {
+      if ((given.lot === undefined) !== (given.record === undefined) || !/^[1-9][0-9]{0,18}$/.test(given.lot ?? "1"))
+        throw new Failure(
+          "Config_Record",
+          "a service record needs a lot's number and a file; give both, as in --lot 1 --record lot-1.csv",
+        );
       const needsSources = given.files === undefined && given.incomeOnly !== true;
       const oracles = needsSources ? await portalOracles(own, "--files") : undefined;
       if (needsSources && oracles === undefined)
@@ -218,10 +276,21 @@ export function auditCommand(): Command {
         onProgress: progress("audit"),
         viewingKeys: given.viewingKey === undefined ? undefined : readViewingKeys(given.viewingKey),
       };
-      const result =
+      const run = (record?: AuditRequest["record"]) =>
         given.opened === undefined
-          ? await audit(request)
-          : await writingOpened(given.opened, (onOpened) => audit({ ...request, onOpened }));
+          ? audit({ ...request, record })
+          : writingOpened(given.opened, (onOpened) => audit({ ...request, record, onOpened }));
+      const result =
+        given.record === undefined
+          ? await run()
+          : await writingRecord(given.record, async (save) => {
+              const [lotId, portal] = [BigInt(given.lot!), portalOf(own)];
+              return await run({
+                lotId,
+                save,
+                served: portal === undefined ? undefined : await fetchRecord(portal, lotId),
+              });
+            });
       process.stdout.write(`${given.json === true ? jsonOf(result) : resultText(result)}\n`);
       if (result.differences.length > 0) process.exitCode = 1;
     });
@@ -314,6 +383,7 @@ function resultText(result: AuditResult): string {
   lines.push(
     ...disputeLines(differences),
     ...sealedLines(result, result.unusedKeys),
+    ...recordLines(result.record),
     ...incomeLines(result.income),
     `${range}: ${reportCount} reports, ${skipCount} skips, ${result.rolledBackCount} rolled back, ` +
       `${result.readingCount} readings, ${result.deviceHourCount} GPU-hours, ` +

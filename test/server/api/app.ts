@@ -53,6 +53,8 @@ describe("api", () => {
       "/v1/lots",
       "/v1/lots/1",
       "/v1/lots/1/meters?from=490000&to=490002",
+      "/v1/lots/1/record",
+      "/v1/lots/1/record/gpus?sort=outage&hasMonths=true",
       `/v1/facilities/${ADDRESS}/reports`,
       `/v1/facilities/${ADDRESS}/reports/2026-03`,
       `/v1/facilities/${ADDRESS}/reports/2026-03.json`,
@@ -189,6 +191,8 @@ describe("api", () => {
       expect(await refusal(`/v1/facilities/${other}/events`)).to.equal("404 Facility_Unknown");
       expect(await refusal("/v1/lots/9")).to.equal("404 Lot_Unknown");
       expect(await refusal("/v1/lots/9/meters?from=1&to=2")).to.equal("404 Lot_Unknown");
+      expect(await refusal("/v1/lots/9/record")).to.equal("404 Lot_Unknown");
+      expect(await refusal("/v1/lots/9/record/gpus")).to.equal("404 Lot_Unknown");
       expect(await refusal("/v1/epochs/1")).to.equal("404 Epoch_Unknown");
       expect(await refusal(`/v1/files/readings/0x${"cd".repeat(32)}`)).to.equal("404 File_Unknown");
       expect(await refusal("/v1/epochs/1/lots/1/proof")).to.equal("404 Epoch_Unknown");

@@ -22,6 +22,7 @@ import { deadlinesAt, NOW_AT } from "./sampleDeadlines.ts";
 import { sampleCapital } from "./sampleCapital.ts";
 import { sampleReport, sampleReportFacts } from "./sampleReport.ts";
 import { samplePower } from "./samplePower.ts";
+import { sampleRecord } from "./sampleRecord.ts";
 import { sampleCompute } from "./sampleCompute.ts";
 
 const FIXING = { rateE7: 0, publishedAt: "1763000000", ageSec: 60 };
@@ -377,6 +378,7 @@ export function sampleSources(replaced: Partial<Sources & Sinks> = {}): Sources 
     },
     ...sampleMoney(),
     ...samplePower(),
+    ...sampleRecord(),
     profiles: () => give([{ account: ADDRESS, name: "Demo Operator", website: null, setAt: "1764000000" }]),
     epochs: ({ before, limit }) =>
       give(

@@ -1,0 +1,182 @@
+import { Failure } from "../../base/failure.ts";
+import type { Hex } from "../../protocol/bytes.ts";
+import { COUNTERS, addMeter, emptyMeter, type Meter } from "../../protocol/telemetry/meter.ts";
+import { RECORD_SORTS } from "../../schemas/record.ts";
+import type { Db } from "../../store/db.ts";
+import { bytes } from "../../store/queries.ts";
+import { NO_USE } from "../collateral/use.ts";
+import type { RootRow } from "../registry/boardSearch.ts";
+import { addGap, addLater, type GpuSums, type Hours, type LotSums } from "./sums.ts";
+import { placeGpus, rankGpu, summarise, type Summary } from "./table.ts";
+
+// The tables of the service record. One transaction changes a lot's month, its GPUs' totals and its summary.
+
+const BATCH_COUNT = 5_000;
+
+export interface StoredMonth {
+  /** The lot's first hour in the month, if a report has named it. */
+  readonly fromEpoch: number | undefined;
+  /** The last hour that was added, and what the chain said up to then. */
+  readonly toEpoch: number;
+  readonly mark: string;
+  readonly gaps: readonly Hours[];
+  /** The growth of the meter's `COUNTERS`. */
+  readonly growth: readonly string[];
+}
+
+export interface StoredLot extends Hours {
+  readonly lotId: bigint;
+  readonly version: bigint;
+  readonly isFull: boolean;
+  readonly months: Readonly<Record<string, StoredMonth>>;
+}
+
+/** A change of one month: more hours, or without them the removal of all that it has. */
+export interface MonthChange {
+  readonly month: string;
+  readonly added?: LotSums & Pick<StoredMonth, "toEpoch" | "mark">;
+}
+
+/** Anyone who had a lot attested once can swap its list every hour, so the rows of a lot are limited. */
+export function limitRows(gpuCount: bigint): number {
+  return Math.min(250_000, 1_000 + 4 * Number(gpuCount));
+}
+
+export async function readLots(db: Db, lotId?: bigint): Promise<(StoredLot & { summary: Summary | null })[]> {
+  const { rows } = await db.query<StoredLot & { summary: Summary | null }>(
+    `select lot_id "lotId", from_epoch::int4 "fromEpoch", to_epoch::int4 "toEpoch", version, is_full "isFull",
+       months::json, case when $1::numeric is not null then summary::json end summary
+     from lot_records where $1::numeric is null or lot_id = $1::numeric`,
+    [lotId ?? null],
+  );
+  return rows;
+}
+
+/** Notes which hours each lot's record should have, and removes the records of all other lots. */
+export async function writeSpans(tx: Db, lots: readonly (Hours & { readonly lotId: bigint })[]): Promise<void> {
+  const lotIds = lots.map(({ lotId }) => lotId);
+  await tx.query(
+    `insert into lot_records as r (lot_id, from_epoch, to_epoch) select * from unnest($1::int8[], $2::int8[], $3::int8[])
+     on conflict (lot_id) do update set from_epoch = excluded.from_epoch, to_epoch = excluded.to_epoch
+       where (r.from_epoch, r.to_epoch) <> (excluded.from_epoch, excluded.to_epoch)`,
+    [lotIds, lots.map(({ fromEpoch }) => fromEpoch), lots.map(({ toEpoch }) => toEpoch)],
+  );
+  const gone = await tx.query<{ id: bigint }>("delete from lot_records where lot_id <> all($1) returning lot_id id", [
+    lotIds,
+  ]);
+  for (const { id } of gone.rows)
+    for (const table of ["gpu_months", "gpu_records"]) await tx.query(`delete from ${table} where lot_id = $1`, [id]);
+}
+
+export async function markFull(db: Db, lotId: bigint): Promise<void> {
+  await db.query("update lot_records set is_full = true where lot_id = $1", [lotId]);
+}
+
+/** Refuses the change if another process has changed the lot since `lot` was read, so that no hour is added twice. */
+export async function writeMonth(
+  tx: Db,
+  lot: StoredLot & { readonly roots: readonly RootRow[]; readonly gpuCount: bigint },
+  { month, added }: MonthChange,
+): Promise<void> {
+  const { lotId } = lot;
+  const claim = "update lot_records set version = version + 1 where lot_id = $1 and version = $2";
+  if ((await tx.query(claim, [lotId, lot.version])).rowCount !== 1)
+    throw new Failure("Record_Changed", "another server has added these hours; wait for the next attempt");
+
+  const { [month]: before, ...others } = lot.months;
+  const months = added === undefined ? others : { ...others, [month]: extendMonth(before, added) };
+  const isAppended = added !== undefined && Object.keys(others).every((other) => other < month);
+  const gpus = isAppended ? await readSums(tx, "gpu_records where lot_id = $1", [lotId]) : new Map<Hex, GpuSums>();
+  const readMonth = (name: string) => readSums(tx, "gpu_months where lot_id = $1 and month = $2", [lotId, name]);
+  const own = added === undefined ? new Map<Hex, GpuSums>() : await readMonth(month);
+  if (added !== undefined) addLater(own, added.gpus);
+  if (isAppended) addLater(gpus, added.gpus);
+  else for (const name of Object.keys(months).sort()) addLater(gpus, name === month ? own : await readMonth(name));
+  if (added !== undefined && gpus.size > limitRows(lot.gpuCount)) return await markFull(tx, lotId);
+
+  const placed = placeGpus(gpus, lot.roots);
+  await tx.query("delete from gpu_months where lot_id = $1 and month = $2", [lotId, month]);
+  await insert(tx, "gpu_months", own, ([deviceId, sums]) => ({
+    lot_id: String(lotId),
+    month,
+    device_id: bytes(deviceId),
+    sums: encodeSums(sums),
+  }));
+  await tx.query("delete from gpu_records where lot_id = $1", [lotId]);
+  await insert(tx, "gpu_records", placed, ({ deviceId, sums, untilAt }) => {
+    const keys = rankGpu(sums);
+    return {
+      lot_id: String(lotId),
+      device_id: bytes(deviceId),
+      device_index: sums.deviceIndex,
+      from_at: sums.fromAt,
+      until_at: untilAt === null ? null : String(untilAt),
+      sort_keys: RECORD_SORTS.map((sort) => keys[sort]),
+      sums: encodeSums(sums),
+    };
+  });
+  const all = Object.values(months);
+  const growth = all.reduce((sum, one) => addMeter(sum, decodeGrowth(one)), emptyMeter(0n));
+  const runCount = all.reduce((count, { gaps }) => count + 1 + gaps.length, 0);
+  await tx.query("update lot_records set months = $2, summary = $3 where lot_id = $1", [
+    lotId,
+    JSON.stringify(months),
+    JSON.stringify(summarise(placed, growth, runCount)),
+  ]);
+}
+
+function extendMonth(before: StoredMonth | undefined, added: NonNullable<MonthChange["added"]>): StoredMonth {
+  const gaps = [...(before?.gaps ?? [])];
+  for (const gap of added.gaps) addGap(gaps, gap);
+  const growth = before === undefined ? added.growth : addMeter(decodeGrowth(before), added.growth);
+  const { toEpoch, mark } = added;
+  const fromEpoch = before?.fromEpoch ?? added.fromEpoch;
+  return { fromEpoch, toEpoch, mark, gaps, growth: COUNTERS.map((name) => String(growth[name])) };
+}
+
+function decodeGrowth({ growth }: StoredMonth): Meter {
+  return { ...emptyMeter(0n), ...Object.fromEntries(COUNTERS.map((name, at) => [name, BigInt(growth[at]!)])) };
+}
+
+async function insert<T>(tx: Db, table: string, items: Iterable<T>, describe: (item: T) => object): Promise<void> {
+  const all = [...items];
+  for (let first = 0; first < all.length; first += BATCH_COUNT) {
+    const rows = JSON.stringify(all.slice(first, first + BATCH_COUNT).map(describe));
+    await tx.query(`insert into ${table} select * from json_populate_recordset(null::${table}, $1)`, [rows]);
+  }
+}
+
+async function readSums(db: Db, source: string, values: unknown[]): Promise<Map<Hex, GpuSums>> {
+  const { rows } = await db.query<{ id: Hex; sums: string }>(`select device_id id, sums from ${source}`, values);
+  return new Map(rows.map(({ id, sums }) => [id, decodeSums(sums)]));
+}
+
+/** The sums of some GPUs in one month. */
+export function readMonthSums(db: Db, lotId: bigint, month: string, deviceIds: readonly Hex[]) {
+  const source = "gpu_months where lot_id = $1 and month = $2 and device_id = any($3::bytea[])";
+  return readSums(db, source, [lotId, month, deviceIds.map(bytes)]);
+}
+
+/** The fields of a use that a record needs. Stored rows have them in this order. */
+const TIMES = [
+  "owedSec",
+  "availableSec",
+  "curtailedSec",
+  "allocatedSec",
+  "profiledSec",
+  "activeMilliSec",
+  "flagsBitmap",
+] as const;
+type Encoded = [string, number, string, number, number, number[], string, string, GpuSums["outages"] | null];
+
+function encodeSums({ name, deviceIndex, nodeId, fromAt, listedAt, use, siteMJ, outages }: GpuSums): string {
+  const figures = [TIMES.map((field) => use[field]), String(use.energyMJ), String(siteMJ), outages];
+  return JSON.stringify([name, deviceIndex, nodeId, fromAt, listedAt, ...figures]);
+}
+
+export function decodeSums(text: string): GpuSums {
+  const [name, deviceIndex, nodeId, fromAt, listedAt, times, energyMJ, siteMJ, outages] = JSON.parse(text) as Encoded;
+  const use = { ...NO_USE, energyMJ: BigInt(energyMJ) };
+  for (const [at, field] of TIMES.entries()) use[field] = times[at]!;
+  return { name, deviceIndex, nodeId, fromAt, listedAt, use, siteMJ: BigInt(siteMJ), outages: outages ?? undefined };
+}
