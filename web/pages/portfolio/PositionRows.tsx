@@ -11,7 +11,7 @@ import { useMoney } from "../../components/Money.tsx";
 import { When } from "../../components/When.tsx";
 import { amountText, bpsOfWad, percentText, priceText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { ProspectText } from "../../parts/tranche/ProspectPair.tsx";
+import { ProspectText } from "../../parts/tranche/ProspectText.tsx";
 import { useTrancheTitle } from "../../parts/tranche/useTrancheTitle.ts";
 import { Bare, useBareText } from "./amounts.tsx";
 import { ownShares, type Loan, type VaultPosition } from "./figures.ts";

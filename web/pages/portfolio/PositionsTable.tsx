@@ -8,7 +8,7 @@ import { Empty } from "../../components/States.tsx";
 import { TableFrame } from "../../components/TableFrame.tsx";
 import { useWords } from "../../language.tsx";
 import { lendWords } from "../../parts/loans/lendWords.ts";
-import { ProspectText } from "../../parts/tranche/ProspectPair.tsx";
+import { ProspectText } from "../../parts/tranche/ProspectText.tsx";
 import { Bare, useBareText } from "./amounts.tsx";
 import { listTranches, listVaults, type Books } from "./holdings.ts";
 import { portfolioWords } from "./portfolioWords.ts";

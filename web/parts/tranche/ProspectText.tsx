@@ -1,0 +1,16 @@
+import type { Prospect } from "../../../server/model/netValue.ts";
+import { Loading } from "../../components/States.tsx";
+import { percentText } from "../../format.ts";
+import { useLanguage, useWords } from "../../language.tsx";
+import { lossText } from "./trancheTexts.ts";
+import { trancheWords } from "./trancheWords.ts";
+
+/** One figure of a prospect. */
+export function ProspectText({ of, name }: { of: Prospect & { isLoading?: boolean }; name: keyof Prospect }) {
+  const { unknown } = useWords(trancheWords);
+  const { language } = useLanguage();
+  const bps = of[name];
+  if (of.isLoading === true) return <Loading lineCount={1} />;
+  if (bps === null) return unknown;
+  return name === "lossBps" ? <span className="bad">{lossText(bps, language)}</span> : percentText(bps, language);
+}
