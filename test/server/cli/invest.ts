@@ -210,7 +210,7 @@ describe("rackbond invest", function () {
     expect(code).to.equal(0);
     expect(out).to.match(/^Account 0x\w+ has [\d,]+\.\d\d tUSD in its wallet\.\n/);
     expect(out).to.match(
-      /tranche +shares +worth +to claim +valued\n +RB1A +[\d,]+\.\d\d +[\d,]+\.\d\d tUSD .* 2026-02-\d\d /,
+      /tranche +shares +worth +to claim +valued at\n +RB1A +[\d,]+\.\d\d +[\d,]+\.\d\d tUSD .* 2026-02-\d\d /,
     );
     const tried = await run(
       "npm run rackbond -- invest transfer --to $OTHER --shares 0.001 --dry-run",
