@@ -209,7 +209,7 @@ describe("investor's story", function () {
     await unfold(phone.page, "How it works");
     await settled(phone.page);
     expect(await phone.page.innerText("#assumptions")).to.match(
-      /is paid\s+[\d.]+% a year[^]+default today\s+100\.0% loss/,
+      /is paid\s+[\d.]+% a year[^]+all default, and GPU prices halve\s+100\.0% loss/,
     );
     await phone.context.close();
   });
