@@ -47,9 +47,15 @@ function fit(frame: HTMLElement): void {
   frame.scrollTop = scrollTop;
 }
 
-/** Gives each cell the title of its column, which a card shows above it. */
+/** Gives each cell the title of its column, which a card shows above it. A cell across columns has none. */
 function titleCells(frame: HTMLElement): void {
   const heads = [...frame.querySelectorAll<HTMLElement>("thead th")];
   const titles = heads.map((head) => head.dataset["title"] ?? head.textContent);
-  for (const cell of frame.querySelectorAll("td")) cell.dataset["title"] = titles[cell.cellIndex] ?? "";
+  for (const row of frame.querySelectorAll("tr")) {
+    let column = 0;
+    for (const cell of row.cells) {
+      if (cell.localName === "td") cell.dataset["title"] = (cell.colSpan === 1 && titles[column]) || "";
+      column += cell.colSpan;
+    }
+  }
 }
