@@ -72,6 +72,8 @@ const PAGES: readonly Shown[] = [
   { name: "audit-papers", path: fixed("/audit/papers") },
   { name: "audit-sealed", path: fixed("/audit/sealed"), main: "[data-step=sum][data-state=passed]" },
   { name: "audit-search", path: fixed("/audit/search") },
+  { name: "audit-record", path: fixed("/audit/search?lot=1"), main: "tr[data-row=gpu]" },
+  { name: "audit-record-sealed", path: fixed("/audit/search?lot=2"), main: "tr[data-row=gpu]" },
   { name: "audit-reserves", path: fixed("/audit/reserves"), main: ".verdict[data-tone=good]" },
   { name: "audit-waterfall", path: fixed("/audit/waterfall"), main: "[data-step=shares][data-state=checked]" },
   { name: "audit-access", path: fixed("/audit/access") },

@@ -1,4 +1,5 @@
 import { Anchor, Text } from "@mantine/core";
+import { Link } from "wouter";
 import type { IdentitySearch } from "../../../server/schemas/registry.ts";
 import { AddressText } from "../../components/AddressText.tsx";
 import { EvidenceText } from "../../components/Badges.tsx";
@@ -9,29 +10,23 @@ import { Warning } from "../../components/Warning.tsx";
 import { When } from "../../components/When.tsx";
 import { countText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
+import { linkToRecord, recordNames } from "../../parts/fleet/RecordLink.tsx";
 import { recordsWords } from "./auditRecordsWords.ts";
 import { Notice } from "./Notice.tsx";
 
 /** What a search found: the finding, and the registrations, pledges and proven duplicates of the GPU. */
 export function Found({ search }: { search: IdentitySearch }) {
   const words = useWords(recordsWords);
+  const { ofLot } = useWords(recordNames);
   const { language } = useLanguage();
-  const { anchor, places, claims, duplicates, liens, unknownRoots, unnamedRoots } = search;
+  const { anchor, places, claims, duplicates, liens } = search;
   const registrations = [...places.map((place) => ({ ...place, saidByLotIds: [] as string[] })), ...claims];
   return (
     <>
       <Text size="sm" c="dimmed" mb="xs" component="div">
         {words.anchor} <AddressText value={anchor} />
       </Text>
-      <Finding search={search} />
-      {unknownRoots.length > 0 && (
-        <Warning mt="xs">{words.unsearched(countText(unknownRoots.length, language))}</Warning>
-      )}
-      {unnamedRoots.length > 0 && (
-        <Text size="sm" c="dimmed" mt="xs">
-          {words.unnamed(countText(unnamedRoots.length, language))}
-        </Text>
-      )}
+      <Finding search={search} proofHref="#duplicates" />
       <div style={{ height: 28 }} />
       <Section title={words.places}>
         <DataTable
@@ -40,7 +35,14 @@ export function Found({ search }: { search: IdentitySearch }) {
           rowKey={({ lotId, identityRoot, deviceIndex }) => `${lotId} ${identityRoot} ${deviceIndex}`}
           empty={<Empty title={words.nowhere}>{words.nowhereHint}</Empty>}
           columns={[
-            { title: words.lot, cell: ({ lotId }) => lotId },
+            {
+              title: words.lot,
+              cell: (place) => (
+                <Link className="link" href={linkToRecord(place.lotId, place.anchor)}>
+                  {ofLot(place.lotId)}
+                </Link>
+              ),
+            },
             { title: words.place, cell: ({ deviceIndex }) => countText(deviceIndex, language) },
             { title: words.host, cell: ({ nodeId }) => nodeId ?? "—" },
             { title: words.registeredAs, cell: ({ registeredName }) => <Names of={[registeredName]} /> },
@@ -122,7 +124,33 @@ function Names({ of: names }: { of: readonly string[] }) {
   ));
 }
 
-function Finding({ search }: { search: IdentitySearch }) {
+interface FindingProps {
+  search: IdentitySearch;
+  /** Where a double registration can be proven. */
+  proofHref: string;
+}
+
+/** In how many lots a GPU is registered, and what the search could not see. */
+export function Finding({ search, proofHref }: FindingProps) {
+  const words = useWords(recordsWords);
+  const { language } = useLanguage();
+  const { unknownRoots, unnamedRoots } = search;
+  return (
+    <>
+      <Outcome search={search} proofHref={proofHref} />
+      {unknownRoots.length > 0 && (
+        <Warning mt="xs">{words.unsearched(countText(unknownRoots.length, language))}</Warning>
+      )}
+      {unnamedRoots.length > 0 && (
+        <Text size="sm" c="dimmed" mt="xs">
+          {words.unnamed(countText(unnamedRoots.length, language))}
+        </Text>
+      )}
+    </>
+  );
+}
+
+function Outcome({ search, proofHref }: FindingProps) {
   const { places, claims, unknownRoots, unnamedRoots } = search;
   const words = useWords(recordsWords);
   const { language } = useLanguage();
@@ -133,7 +161,7 @@ function Finding({ search }: { search: IdentitySearch }) {
     return (
       <Notice tone="bad" title={words.twice(countText(registeredCount, language))}>
         {words.twiceHint}{" "}
-        <Anchor href="#duplicates" inherit>
+        <Anchor href={proofHref} inherit>
           {words.toProof}
         </Anchor>
       </Notice>

@@ -1,51 +1,40 @@
-import { Button, Group, TextInput } from "@mantine/core";
-import { useState, type SyntheticEvent } from "react";
-import { useLocation } from "wouter";
+import { useEffect, useRef } from "react";
+import { useLocation, useSearchParams } from "wouter";
 import { useAnswer } from "../../api/api.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Answered } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
-import { proofWords } from "../../parts/fleet/auditProofWords.ts";
 import { recordsWords } from "./auditRecordsWords.ts";
-import { boardIn, type TypedBoard } from "./anchors.ts";
 import { Duplicates } from "./duplicates/Duplicates.tsx";
 import { Found } from "./Found.tsx";
+import { ServiceRecord } from "./record/ServiceRecord.tsx";
+import { SearchForm } from "./SearchForm.tsx";
 
-/** Where one GPU is registered, and whether any is registered twice. */
+/** Where one GPU is registered, and whether any is registered twice. With `?lot=`, that lot's service record. */
 export default function SearchPage() {
   const words = useWords(recordsWords);
-  const proof = useWords(proofWords);
   const [path] = useLocation();
-  const [text, setText] = useState("");
-  const [anchor, setAnchor] = useState<string>();
-  const [fault, setFault] = useState<Extract<TypedBoard, { fault: string }>["fault"]>();
+  const [link] = useSearchParams();
+  const [lotId, anchor] = [link.get("lot") || undefined, link.get("anchor")?.toLowerCase() || undefined];
   const search = useAnswer("/v1/search/identity/:anchor", anchor === undefined ? null : { params: { anchor } });
-  const find = (event: SyntheticEvent) => {
-    event.preventDefault();
-    const typed = boardIn(text);
-    setFault("fault" in typed ? typed.fault : undefined);
-    setAnchor("fault" in typed ? undefined : typed.anchor);
-  };
+
+  // The shell does this only for another path, but here another query is another page too.
+  const shown = useRef(link.toString());
+  useEffect(() => {
+    if (shown.current === link.toString()) return;
+    shown.current = link.toString();
+    // The form keeps the focus if it stays, and a GPU's row takes it.
+    if (document.activeElement !== document.body) return;
+    scrollTo(0, 0);
+    document.getElementById("content")?.focus({ preventScroll: true });
+  }, [link]);
+
+  if (lotId !== undefined)
+    return <ServiceRecord key={`${lotId} ${anchor ?? ""}`} lotId={lotId} anchor={anchor} search={search} />;
   return (
     <>
       <PageHead title={words.search} lead={words.searchLead} />
-      <form onSubmit={find} className="section card">
-        <Group align="flex-end">
-          <TextInput
-            label={words.gpu}
-            description={proof.deviceHint}
-            value={text}
-            onChange={(event) => setText(event.currentTarget.value)}
-            error={fault && (fault === "digitsLost" ? proof.digitsLost : proof.deviceBad)}
-            classNames={{ input: "mono" }}
-            w={{ base: "100%", sm: 560 }}
-          />
-          <Button type="submit" disabled={text.trim() === ""}>
-            {words.find}
-          </Button>
-        </Group>
-        <small style={{ marginTop: 8 }}>{words.privacy}</small>
-      </form>
+      <SearchForm />
       {anchor !== undefined && <Answered of={search}>{(data) => <Found search={data} />}</Answered>}
       <Duplicates isAsked={path === "/audit/duplicates"} />
     </>

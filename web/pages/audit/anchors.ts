@@ -1,6 +1,7 @@
 import { FileFault } from "../../../server/protocol/files/text.ts";
 import { nameInField } from "../../../server/protocol/telemetry/boardNames.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
+import type { IdentitySearch } from "../../../server/schemas/registry.ts";
 
 /** What was typed for a board: its identity anchor, or why there is none. */
 export type TypedBoard = { readonly anchor: string } | { readonly fault: "unknown" | "digitsLost" };
@@ -18,4 +19,21 @@ export function boardIn(text: string): TypedBoard {
   } catch (error) {
     return { fault: error instanceof FileFault ? "digitsLost" : "unknown" };
   }
+}
+
+/** The lot that was typed. A serial has at least six characters, so a longer number needs the word "lot" before it. */
+export function readLotId(text: string): string | undefined {
+  const [, short, named] = /^(?:(\d{1,5})|(?:lot|ロット)\s*(\d{1,18}))$/i.exec(text.normalize("NFKC").trim()) ?? [];
+  return (short ?? named)?.replace(/^0+(?=\d)/, "");
+}
+
+/** The one place that a search leads to. There is none if the GPU is in no lot or in several, or was a proven copy. */
+export function findOnlyPlace({
+  places,
+  claims,
+  duplicates,
+}: Pick<IdentitySearch, "places" | "claims" | "duplicates">) {
+  const [first, ...others] = [...places, ...claims].filter(({ state }) => state === "Live");
+  const isAlone = others.every(({ lotId, anchor }) => lotId === first?.lotId && anchor === first.anchor);
+  return isAlone && duplicates.length === 0 ? first : undefined;
 }

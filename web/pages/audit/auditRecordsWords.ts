@@ -6,7 +6,11 @@ export const recordsWords = withLabels({
   en: {
     search: "Find a GPU",
     searchLead:
-      "See where a GPU is and was registered, whether it is pledged, and whether it was ever registered twice.",
+      "See how a GPU was used, where it is and was registered, whether it is pledged, and whether it was ever registered twice.",
+    lotOrGpu: "Lot or GPU",
+    lotOrGpuShort: "Lot number, or a GPU's UUID or serial",
+    lotOrGpuHint: "A lot's number, or a GPU's UUID, serial number, attestation ID or identity anchor.",
+    lotOrGpuBad: "Enter a lot's number, such as 1, or a GPU's whole UUID or serial number.",
     find: "Search",
     anchor: "Identity anchor",
     privacy: "The name stays in your browser. Only its hash, the identity anchor, is sent.",
@@ -99,7 +103,11 @@ export const recordsWords = withLabels({
   },
   ja: {
     search: "GPUの検索",
-    searchLead: "GPUの現在と過去の登録先、担保設定の有無、二重登録の有無を確認できます。",
+    searchLead: "GPUの稼働履歴、現在と過去の登録先、担保設定の有無、二重登録の有無を確認できます。",
+    lotOrGpu: "ロットまたはGPU",
+    lotOrGpuShort: "ロット番号、UUID、シリアル番号",
+    lotOrGpuHint: "ロット番号、またはGPUのUUID、シリアル番号、アテステーションID、識別アンカー。",
+    lotOrGpuBad: "ロット番号（例：1）、またはGPUのUUIDかシリアル番号の全体を入力してください。",
     find: "検索",
     anchor: "識別アンカー",
     privacy: "名前は送信されません。送信されるのは、そのハッシュである識別アンカーだけです。",

@@ -1,0 +1,83 @@
+import type { LotRecord } from "../../../../server/schemas/record.ts";
+import { Section } from "../../../components/Section.tsx";
+import { countText } from "../../../format.ts";
+import { useLanguage, useWords } from "../../../language.tsx";
+import { formatDownBriefly, formatService } from "./figures.ts";
+import type { Choice } from "./GpuRows.tsx";
+import { serviceWords } from "./serviceWords.ts";
+
+const KINDS = ["worst", "some", "none"] as const;
+
+interface DowntimeProps {
+  record: LotRecord;
+  chosenId: string | undefined;
+  onChoose: (choice: Choice) => void;
+}
+
+/** The hosts with the most downtime, each as a tray with a cell for each GPU. A cell opens that GPU's row. */
+export function Downtime({
+  record: { total, gpuCount, hosts, hostCount, downtime },
+  chosenId,
+  onChoose,
+}: DowntimeProps) {
+  const words = useWords(serviceWords);
+  const { language } = useLanguage();
+  if (total.service === null || hosts.length === 0) return null;
+  const down = (sec: number | string) => formatDownBriefly(sec, language);
+  const count = (value: number) => countText(value, language);
+  // Rounded down, so that each red GPU has more than twice the figure that is shown.
+  const average = formatService(Number(total.service.downSec) / gpuCount, language);
+  const kinds = {
+    worst: words.twiceAverage(average),
+    some: words.hadOutage,
+    none: Number(downtime.none.mostDownSec) > 0 ? words.noOutage : words.neverDown,
+  };
+  const describe = ({ downSec, isDownTogether, gpus }: LotRecord["hosts"][number]) => {
+    if (downSec === "0") return words.hostNeverDown;
+    return isDownTogether ? words.downTogether(count(gpus.length)) : words.downInAll(down(downSec));
+  };
+  return (
+    <Section
+      className="deep service-down"
+      title={words.downTitle}
+      lead={words.downLead}
+      actions={
+        <ul className="legend">
+          {KINDS.filter((kind) => downtime[kind].gpuCount > 0).map((kind) => (
+            <li key={kind}>
+              <i data-kind={kind} />
+              {kinds[kind]}
+            </li>
+          ))}
+        </ul>
+      }
+    >
+      <div className="service-trays">
+        {hosts.map((host) => (
+          <div key={host.nodeId} role="group" aria-label={words.hostName(host.nodeId)}>
+            <div className="spread">
+              <b>{words.hostName(host.nodeId)}</b>
+              <small>{describe(host)}</small>
+            </div>
+            <div className="service-tray">
+              {host.gpus.map(({ deviceId, deviceIndex, downSec, hasOutage, isWorst }) => (
+                <button
+                  key={deviceId}
+                  type="button"
+                  data-kind={isWorst ? "worst" : hasOutage ? "some" : "none"}
+                  aria-current={deviceId === chosenId}
+                  aria-label={words.cell(deviceIndex + 1, down(downSec))}
+                  title={words.cell(deviceIndex + 1, down(downSec))}
+                  onClick={() => onChoose({ deviceId })}
+                >
+                  {down(downSec)}
+                </button>
+              ))}
+            </div>
+          </div>
+        ))}
+      </div>
+      {hostCount > hosts.length && <small>{words.worstHosts(count(hosts.length), count(hostCount))}</small>}
+    </Section>
+  );
+}
