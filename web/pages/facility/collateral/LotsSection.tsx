@@ -23,6 +23,7 @@ import { SealedMark } from "../../../sealed/SealedNote.tsx";
 import { dealWords } from "../../../words/deal.ts";
 import { collateralWords } from "../collateralWords.ts";
 import { rentText } from "../hardware/HardwareSection.tsx";
+import { RecordLink } from "../../../parts/fleet/RecordLink.tsx";
 import { facilityWords } from "../../../parts/servicing/facilityWords.ts";
 import type { Facts } from "../../../parts/tranche/explained.ts";
 import "./collateral.css";
@@ -100,6 +101,9 @@ export function LotsSection({ facts, backing }: { facts: Facts; backing: Backing
         <>
           {lot.modelName} <Marks marks={marks} />
           <SealedMark lot={lot} />
+          <div>
+            <RecordLink lotId={lot.lotId} />
+          </div>
         </>,
       ),
       lease ? (

@@ -8,6 +8,7 @@ import { Answered, Empty } from "../../../components/States.tsx";
 import { When } from "../../../components/When.tsx";
 import { useWords } from "../../../language.tsx";
 import { ActionLink } from "../../../action/ActionLink.tsx";
+import { RecordLink } from "../../../parts/fleet/RecordLink.tsx";
 import { workoutWords } from "../../../parts/servicing/workoutWords.ts";
 
 /** The lots that are for sale. In enforcement their prices decide what holders get. */
@@ -42,6 +43,7 @@ export function AuctionsSection({ facility: { address, isOlder } }: { facility: 
                   </ActionLink>
                 ),
               },
+              { title: words.history, cell: ({ lotId }) => <RecordLink lotId={lotId} /> },
               { title: words.evidence, cell: ({ lotId }) => evidenceCell(lotId) },
               { title: words.book, isFigure: true, cell: ({ lotId }) => bookCell(lotId) },
               { title: words.price, isFigure: true, cell: (one) => <Money assets={one.priceAssets} /> },

@@ -22,6 +22,7 @@ import { partsWords } from "../../../words/parts.ts";
 import { CopyBlock } from "../../../parts/fleet/CopyBlock.tsx";
 import { fleetWords } from "../../../parts/fleet/fleetWords.ts";
 import { Mark } from "../../../parts/fleet/Mark.tsx";
+import { RecordLink } from "../../../parts/fleet/RecordLink.tsx";
 import { useIsOwn } from "../../../parts/fleet/whose.ts";
 import { lenderOf, LOT_STEPS, lotStepsOf, nextActionOf, type LotStep } from "./lotSteps.ts";
 import { lotWords } from "./lotWords.ts";
@@ -184,6 +185,11 @@ function Row({ lot, lender, asset, titles, onOpen }: RowProps) {
           {stage === "Retired" && <Mark tone="plain">{words.retired}</Mark>}
         </Group>
         <small>{about.filter(Boolean).join(words.comma)}</small>
+        {stage !== "Planned" && (
+          <small>
+            <RecordLink lotId={lotId} />
+          </small>
+        )}
       </th>
       {LOT_STEPS.map((step) => (
         <td key={step} className="fleet-step" data-state={steps[step]} data-title={words.steps[step]}>
