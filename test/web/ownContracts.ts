@@ -1,7 +1,7 @@
 import { expect } from "chai";
 
 import type { Call } from "../../server/actions/action.ts";
-import { BUY } from "../../server/actions/compute/buying.ts";
+import { BID, BUY } from "../../server/actions/compute/buying.ts";
 import { RESELL } from "../../server/actions/compute/holding.ts";
 import { bidForCollateral } from "../../server/actions/lending/liquidation.ts";
 import { lenderOf } from "../../server/actions/operator/lenders.ts";
@@ -130,6 +130,21 @@ describe("portal: addresses that the API names", () => {
     buying(
       "refuses another series",
       { lie: { series: { ...series, seriesId: String(9n << 96n) } } },
+      "Compute_OtherRight",
+    );
+
+    const auctionedId = rightIdOf({ seriesKey: 7n, fromIndex: 0n, untilIndex: 10n, priceAssets: 0n });
+    const auctioned = {
+      "compute.listingOf": { ...listed["compute.listingOf"], rightId: auctionedId },
+      "compute.statusOf": { forwardAssets: 3n },
+    };
+    buying("goes on with an auction's true price", auctioned, "Compute_NotEnough");
+    buying("refuses another price of an auction", { ...auctioned, lie: { priceAssets: 4n } }, "Compute_OtherRight");
+
+    const shortened = { ...series, seriesId: String(auctionedId), fromAt: NOW, untilAt: NOW + HOUR, closesAt: NOW };
+    casesOf(USUAL, ({ context }) => BID.plan(context, { series: shortened as never, gpus: 1n, price: 3n }))(
+      "refuses a bid for more hours than were shown",
+      {},
       "Compute_OtherRight",
     );
 

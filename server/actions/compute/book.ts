@@ -131,16 +131,25 @@ export function rightsOf({ book }: MarketBook, account: string): RightFacts[] {
   );
 }
 
-/** Refuses a right's length, first price or series that its id contradicts. A page takes them from the API. */
-export function demandTrueRight(
+/**
+ * Refuses a length, a first price or a series that the chain contradicts. A page takes them from the API, and every plan
+ * that computes an amount from them asks here first. A series' id is that of the right to its whole window.
+ */
+export async function demandTrueRight(
+  context: Pick<Place, "contracts">,
   rightId: bigint,
-  facts: Omit<ListingFacts, "listingId" | "series"> & { series?: SeriesName },
-): void {
+  facts: Pick<RightFacts, "fromAt" | "untilAt"> & Partial<Pick<ListingFacts, "priceAssets" | "series">>,
+): Promise<void> {
   const { seriesKey, fromIndex, untilIndex, priceAssets } = rightOf(rightId);
+  const seriesId = facts.series && BigInt(facts.series.seriesId);
+  // An auction's price is not in the id, and only its series can be asked for it.
+  const readFirstPrice = async () =>
+    priceAssets ||
+    (seriesId === undefined ? facts.priceAssets : (await marketOf(context).statusOf(seriesId)).forwardAssets);
   const isTrue =
     facts.untilAt - facts.fromAt === (untilIndex - fromIndex) * HOUR_SEC &&
-    (priceAssets === 0n || priceAssets === facts.priceAssets) &&
-    (facts.series === undefined || rightOf(BigInt(facts.series.seriesId)).seriesKey === seriesKey);
+    (seriesId === undefined || rightOf(seriesId).seriesKey === seriesKey) &&
+    (facts.priceAssets === undefined || facts.priceAssets === (await readFirstPrice()));
   demand(isTrue, "Compute_OtherRight", {
     en: "The chain has other hours, another first price or another series for this right than the server shows, so nothing was signed. Reload the page, and tell the platform if this stays.",
     ja: "このGPU時間の時間数、当初価格またはシリーズが、チェーン上とサーバーの表示とで異なるため、署名は行われていません。ページを再読み込みし、解消しない場合はプラットフォームに連絡してください。",

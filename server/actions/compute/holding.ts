@@ -23,9 +23,9 @@ import { eventsIn, hourPrice, hoursEffect, LABELS, marketPlan, unitsOf } from ".
 const HELD = { right: RIGHT, gpus: optional(gpusField("number of its GPUs; default: all")) };
 
 /** The GPUs of a right that are asked for; by default all. */
-function partOf({ right, gpus: gpuCount = right.gpuCount }: Input<typeof HELD>) {
+async function partOf(context: ActionContext, { right, gpus: gpuCount = right.gpuCount }: Input<typeof HELD>) {
   const { rightId, fromAt, untilAt } = right;
-  demandTrueRight(rightId, right);
+  await demandTrueRight(context, rightId, right);
   demand(gpuCount <= right.gpuCount, "Compute_NotEnough", {
     en: `The account has ${counted(right.gpuCount, "GPU")} of this right, not ${gpuCount}. Choose fewer GPUs.`,
     ja: `保有しているGPUは${right.gpuCount}基です。GPUの数を減らしてください。`,
@@ -33,7 +33,7 @@ function partOf({ right, gpus: gpuCount = right.gpuCount }: Input<typeof HELD>) 
   return { right: rightName(rightId), rightId, fromAt, untilAt, gpuCount };
 }
 
-function partEffects(part: ReturnType<typeof partOf>) {
+function partEffects(part: Awaited<ReturnType<typeof partOf>>) {
   return [
     { label: LABELS.period, after: period(part) },
     { label: LABELS.gpus, after: String(part.gpuCount) },
@@ -47,7 +47,7 @@ export const SPLIT = defineAction({
   about: "divide a right into an earlier and a later one",
   fields: { ...HELD, at: hourField({ en: "Split at", ja: "分割する時刻" }, "first hour of the later right") },
   async plan(context, { at: splitAt, ...input }): Promise<Plan> {
-    const part = partOf(input);
+    const part = await partOf(context, input);
     const { rightId, gpuCount, fromAt, untilAt } = part;
     const after = { en: `GPUs: ${gpuCount}`, ja: `GPU数：${gpuCount}` };
     return await marketPlan(context, SPLIT.title, {
@@ -74,7 +74,7 @@ export const RESELL = defineAction({
   about: "offer a right to other buyers until it begins",
   fields: { ...HELD, price: priceField(LABELS.price, "price of one GPU-hour") },
   async plan(context, { price: priceAssets, ...input }): Promise<Plan> {
-    const part = partOf(input);
+    const part = await partOf(context, input);
     const totalAssets = unitsOf(part, part.gpuCount) * priceAssets;
     const first = figureText(hourPrice(context, input.right.priceAssets));
     const cheap = {
@@ -113,7 +113,7 @@ export const TRANSFER = defineAction({
   about: "give a right to another account",
   fields: { ...HELD, to: RECEIVER },
   async plan(context, { to, ...input }): Promise<Plan> {
-    const part = partOf(input);
+    const part = await partOf(context, input);
     const units = unitsOf(part, part.gpuCount);
     const { safeTransferFrom } = marketOf(context);
     return await marketPlan(context, TRANSFER.title, {
@@ -138,7 +138,11 @@ export const USE = defineAction({
   fields: { ...HELD, key: KEY },
   async plan(context, { key: accessKey, ...input }): Promise<Plan> {
     const { fromAt, endAt } = input.right;
-    const part = { ...partOf(input), fromAt: max(fromAt, nextHourAt(await chainTimeAt(context))), untilAt: endAt };
+    const part = {
+      ...(await partOf(context, input)),
+      fromAt: max(fromAt, nextHourAt(await chainTimeAt(context))),
+      untilAt: endAt,
+    };
     const late = {
       en: "The present hour has begun, so you get the GPUs from the next one on.",
       ja: "現在の時間はすでに始まっているため、GPUは次の正時から利用できます。",

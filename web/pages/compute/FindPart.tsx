@@ -3,6 +3,7 @@ import { useDebouncedValue } from "@mantine/hooks";
 import { useState } from "react";
 import { useSearchParams } from "wouter";
 import type { Match } from "../../../server/schemas/compute/match.ts";
+import { min } from "../../../server/protocol/bigints.ts";
 import { INTERCONNECTS } from "../../../server/protocol/compute/names.ts";
 import { AHEAD_HOUR_COUNT } from "../../../server/protocol/compute/sale.ts";
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
@@ -149,7 +150,7 @@ export function FindPart({ model, allowsSilent }: { model: string; allowsSilent:
           </Answered>
         )}
         <Buying
-          purchases={purchasesOf(model, match)}
+          purchases={purchasesOf(model, match, limit.units)}
           isHosted={match?.isMatched === true && match.purchases.every(({ hasBastion }) => hasBastion)}
         >
           {match?.isMatched === true && (
@@ -217,10 +218,11 @@ function Found({ match, gpuCount, onCount }: { match: Match; gpuCount: number; o
   );
 }
 
-function purchasesOf(modelName: string, match: Match | undefined) {
+/** A limit is approved in full, so only the visitor names one. Without it, the chain's present price is the limit. */
+function purchasesOf(modelName: string, match: Match | undefined, limitAssets: bigint | undefined) {
   return (match?.purchases ?? []).map((one) => ({
     ...hoursFacts(one),
     series: { ...one, modelName },
-    maxPriceAssets: BigInt(one.maxPriceAssets),
+    maxPriceAssets: limitAssets && min(BigInt(one.maxPriceAssets), limitAssets),
   }));
 }

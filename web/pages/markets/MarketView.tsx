@@ -93,7 +93,7 @@ export function MarketView({ market }: { market: Market }) {
       )}
       {own !== undefined && own.flaggedAt > 0n && <OwnFlag market={market} own={own} formatter={formatter} />}
       {tab === "lend" ? <LendPart {...part} /> : <LoanPart key={tab} side={tab} {...part} />}
-      {market.takesBids && <MarketSales market={market} formatter={formatter} />}
+      {market.takesBids && isInDeployment && <MarketSales market={market} formatter={formatter} />}
       <MarketFolds market={market} formatter={formatter} />
     </>
   );
