@@ -134,7 +134,7 @@ describe("investor's story", function () {
     expect(text).to.match(/Reserve\s+\S+ tUSD\s+Cash that pays the senior tranche when rent is short/);
     expect(text).to.match(/Debt service coverage\s+\d\.\d\d×\s+Rent after fees \(.+\) divided by/);
     expect(text).to.contain("The investors own the hardware");
-    expect(text).to.contain("The limit is 120% because the value is counted after haircuts.");
+    expect(text).to.contain("The limit is 120% because the value is after safety discounts.");
     expect(text).to.match(/What can go wrong[^]+The collateral value can fall by \d+%/);
     expect(text).to.match(/Demo Sponsor\s*\(self-declared\)\s+0x\w{4}…\w{4}/);
     await page.getByRole("tab", { name: "Collateral" }).click();
@@ -209,7 +209,7 @@ describe("investor's story", function () {
     await unfold(phone.page, "How it works");
     await settled(phone.page);
     expect(await phone.page.innerText("#assumptions")).to.match(
-      /is paid\s+[\d.]+% a year[^]+default today\s+100\.0% loss/,
+      /is paid\s+[\d.]+% a year[^]+all default, and GPU prices halve\s+100\.0% loss/,
     );
     await phone.context.close();
   });
@@ -251,10 +251,11 @@ describe("investor's story", function () {
     const [claimable, before] = [await senior().claimableAssets(first.account), await cash()];
     expect(claimable).to.be.above(0n);
     await page.goto("/portfolio");
-    await shown("Next payment");
+    await shown("Payments left");
+    await settled(page);
     expect(await shown("990,000.00"))
-      .to.match(/Cash\s+990,000\.00/)
-      .and.not.include("unknown");
+      .to.match(/Cash in your wallet\s+990,000\.00/)
+      .and.not.match(/unknown|not known/);
     const clickCount = await countClicks(page);
     await act("Claim all");
     expect(await clickCount()).to.equal(2);
@@ -317,17 +318,18 @@ describe("investor's story", function () {
   it("sees a yield and its loss in the portfolio, repays in four clicks, and takes the shares back in four", async () => {
     const position = () => contracts().markets.position(place().markets[0]!.id, first.account);
     await page.goto("/portfolio");
-    await shown("less debt, after its interest");
-    expect(await shown("cash and money to claim"))
-      .to.match(/Net value\s+1,0\d\d,\d{3}\.[^]+Debt\s+1,000\.\d\d\s*tUSD/)
-      .and.match(/if all rent is paid\s+\d+\.\d\d%[^]+lessees default today\s+−\d+\.\d%/);
+    await shown("are on investments less debt");
+    await settled(page);
+    expect(await shown("Amounts in tUSD"))
+      .to.match(/Debt\s+−1,000\.\d\d\s[^]+Net value, with cash\s+1,0\d\d,\d{3}\./)
+      .and.match(/if all rent is paid[^]+lessee defaults today[^]+Yours after debt[^%]+\d\.\d\d%\s+−\d+\.\d%/);
     for (const [link, name, button, ending] of [
       ["Repay", "You repay", "Review repayment", "You repaid the whole loan."],
       ["Take shares back", "You take back", "Review withdrawal", "You took 2,000 shares back."],
     ] as const) {
       await page.goto("/portfolio");
       const clickCount = await countClicks(page);
-      await page.getByRole("main").getByRole("link", { name: link }).click();
+      await page.getByRole("main").getByRole("link", { name: link, exact: true }).click();
       await page.getByRole("button", { name: new RegExp(`^${name}: All`) }).click();
       expect(await act(button)).to.contain(ending);
       expect(await clickCount(), link).to.equal(4);
@@ -486,17 +488,18 @@ describe("investor's story", function () {
   it("puts money into the vault, and has it back two hours later, between two payment dates", async () => {
     const before = await cash();
     await page.goto("/vault");
-    await shown("Earned in 7 days");
+    await shown("What does it earn?");
     await unfoldAll(page);
     await shown("Demo Allocator");
-    expect(await shown("Earned in 7 days")).to.match(
-      /is paid\s+\d+\.\d\d%[^]+default today\s+−\d[^]+7 days\s+\d+\.\d\d%\s*a year[^]+Money back\s+\w{3} \d+, 20\d\d/,
+    expect(await shown("A share has gained")).to.match(
+      /\d\.\d\d%\s+a year, if all rent is paid[^]+−\d[^]+defaults today[^]+money back\?\s+(\w{3} \d+|1–2 hours)\s+for up to[^]+7 days\s+\+0\.\d\d%\s+30 days[^]+Everything[^]+\w{3} \d+, 20\d\d/,
     );
     await field("Amount").fill("5000");
     expect(await act("Deposit")).to.include("Value of your shares");
     await page.getByRole("radiogroup").getByText("Redeem", { exact: true }).click();
     await page.getByRole("button", { name: /^Shares: use all/ }).click();
-    expect(await act("Request redemption")).to.match(/Expected to be paid in full\s+\w{3} \d+, 20\d\d/);
+    const [named] = /Expected to be paid in full\s+\w{3} \d+, 20\d\d/.exec(await shown("Redemption price"))!;
+    expect((await act("Request redemption")).replace(/\s+/g, " ")).to.include(named.replace(/\s+/g, " "));
     await stage.passHours(2);
     await stage.answer();
     await page.goto("/vault");
@@ -528,9 +531,11 @@ describe("investor's story", function () {
 
   it("saves the year for its adviser and for a tax program", async () => {
     await page.goto("/portfolio");
-    const saved = async (form: string) => {
+    await unfold(page, "Statements, tax files and history");
+    const saved = async (label: string) => {
       const downloading = page.waitForEvent("download");
-      await page.getByRole("button", { name: new RegExp(`^(Tax|Statement) \\d{4}: ${form}$`) }).click();
+      await page.getByLabel("File", { exact: true }).selectOption({ label });
+      await page.getByRole("button", { name: "Download", exact: true }).click();
       const download = await downloading;
       expect(download.suggestedFilename()).to.match(/^Rackbond tax 20\d\d 0x/);
       return readFileSync(await download.path());
@@ -539,7 +544,7 @@ describe("investor's story", function () {
     const amounts = rows.map((row) => row[titles!.indexOf("Cash")]);
     const sale = rows.find((row) => row[titles!.indexOf("Activity")] === "Sold")!;
     expect(sale[titles!.indexOf("Gain")], "the demo's gift has a cost").to.be.within(-1, 1);
-    expect((await saved("PDF")).subarray(0, 5).toString()).to.equal("%PDF-");
+    expect((await saved("Statement (PDF)")).subarray(0, 5).toString()).to.equal("%PDF-");
     expect(amounts).to.include.members([-10_000, 1_000, -5_000]);
     expect((await saved("CoinTracking")).toString()).to.include("Trade,10000,RBND4,10000,tUSD");
   });

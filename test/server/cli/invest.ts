@@ -65,7 +65,7 @@ const FIELDS: Readonly<Record<string, readonly [string, string?]>> = {
   positions: ["account cashAssets classes decimals markets vault"],
   "deposit --dry-run": ["decimals dryRun preview transactionCount", "exitAssets gotVaultShares paidAssets"],
   deposit: [SENT, "exitAssets gotVaultShares paidAssets"],
-  redeem: [SENT, "askedVaultShares exitAssets leftVaultShares"],
+  redeem: [SENT, "askedVaultShares exitAssets leftVaultShares paidInFullAt"],
   "cancel-redemption": [SENT, "gotVaultShares"],
   take: [SENT, "filledVaultShares gotAssets"],
   order: [`${SENT} file isForBook orderHash`, "assets expiresAt maxAccruedAssets pricePerShareWad shares side token"],
@@ -210,7 +210,7 @@ describe("rackbond invest", function () {
     expect(code).to.equal(0);
     expect(out).to.match(/^Account 0x\w+ has [\d,]+\.\d\d tUSD in its wallet\.\n/);
     expect(out).to.match(
-      /tranche +shares +worth +to claim +valued\n +RB1A +[\d,]+\.\d\d +[\d,]+\.\d\d tUSD .* 2026-02-\d\d /,
+      /tranche +shares +worth +to claim +valued at\n +RB1A +[\d,]+\.\d\d +[\d,]+\.\d\d tUSD .* 2026-02-\d\d /,
     );
     const tried = await run(
       "npm run rackbond -- invest transfer --to $OTHER --shares 0.001 --dry-run",
