@@ -61,7 +61,6 @@ describe("the portfolio", function () {
     );
     expect(figure(/with cash\s+(\S+)/) - figure(/Cash in your wallet\s+([\d,.]+)/)).to.be.closeTo(own, 0.001);
     expect(text).to.match(/10,000 shares \(RB1A\), all pledged/);
-    expect(text).to.contain("Yields are at today's value");
     expect(await tasks(), "a calm loan is no task").to.have.length(1);
 
     await page.getByRole("button", { name: "Show as a table" }).click();
@@ -70,11 +69,19 @@ describe("the portfolio", function () {
     await check();
   });
 
-  it("counts pledged shares on the facility's page too, whose yield names its price", async () => {
+  it("counts pledged shares on the facility's page too", async () => {
     await page.goto(`/facilities/${stage.performing}`);
+    const card = page.locator(".card.spread", { hasText: "shares in your wallet" });
+    expect(await card.innerText()).to.contain("10,000.00 pledged");
     const link = page.getByRole("link", { name: "10,000.00 pledged" });
     expect(await link.getAttribute("href")).to.contain(real.loans[0]!.marketId);
-    await page.getByTestId("tranche-0").getByText("At the asked price").waitFor();
+  });
+
+  it("names the price of each yield, as the facility's page does", async () => {
+    expect(await open()).to.contain("Yields are at the appraised value");
+    await page.goto(`/facilities/${stage.performing}`);
+    const tranche = page.getByTestId("tranche-0").filter({ hasText: "Compounded" });
+    expect(await tranche.innerText()).to.contain("At ask price");
   });
 
   it("warns of a loan near its limit, and fits every screen in both languages and schemes", async () => {

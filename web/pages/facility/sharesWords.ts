@@ -6,7 +6,7 @@ export const sharesWords = withLabels({
     toClaim: (money: string) => `${money} to claim`,
     held: (shares: string, name: string) => `${shares} ${name} shares in your wallet`,
     pledged: (shares: string) => `${shares} pledged`,
-    waitsThere: (money: string) => `; claim ${money} of the payments there`,
+    waitsThere: (money: string) => `; ${money} of the payments waits there`,
     refund: "Take the refund",
     claimTitle: (symbol: string) => `Claim · ${symbol}`,
 
@@ -21,7 +21,7 @@ export const sharesWords = withLabels({
     toClaim: (money: string) => `未受取の分配金${money}`,
     held: (shares: string, name: string) => `ウォレットに${name}を${shares}口保有`,
     pledged: (shares: string) => `担保に${shares}口を差入中`,
-    waitsThere: (money: string) => `（分配金のうち${money}はリンク先で受け取れます）`,
+    waitsThere: (money: string) => `（分配金のうち${money}はレンディング市場に保管中）`,
     refund: "返金を受け取る",
     claimTitle: (symbol: string) => `受取 · ${symbol}`,
 

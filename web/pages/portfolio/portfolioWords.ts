@@ -14,7 +14,7 @@ export const portfolioWords = withLabels({
     amountsIn: (symbol: string) => `Amounts in ${symbol}`,
     owned: "What you own and owe",
     ownedLead:
-      "Yields are at today's value, not at an asked price, if all rent is paid. Losses are those if each facility's largest lessee defaults today.",
+      "Yields are at the appraised value, not the ask price, if all rent is paid. Losses are those if each facility's largest lessee defaults today.",
     positionsIn: (symbol: string) => `Holdings and debts in ${symbol}`,
     noPositions: "You have no shares",
     noPositionsHint: "Subscribe to a facility that is raising money, or buy shares from another holder.",

@@ -10,7 +10,7 @@ export const trancheWords = inBoth({
     toWorst: "Yield to worst, if all rent is paid",
     unknown: "not known",
     range: (low: string, high: string) => `${low}${low.startsWith("−") ? " to " : "–"}${high}`,
-    atAsk: (note: string) => `At the asked price. ${note}`,
+    atAsk: (note: string) => `At ask price. ${note}`,
     compounded: (month: string) => `Compounded, until ${month}`,
     floats: (month: string) => `Compounded at today's floating rate, until ${month}`,
     short: (part: string) => `By the schedule, but the base case leaves ${part} unpaid`,
