@@ -19,8 +19,6 @@ export interface Series {
   isFilled?: boolean;
   /** The value holds until the next point, like a price or a covenant's limit. */
   isStepped?: boolean;
-  /** Each value is a bar, drawn over those of the series before. */
-  isBars?: boolean;
 }
 
 export interface ChartProps {
@@ -122,12 +120,6 @@ const spanOf: uPlot.Range.Function = (plot, firstAt, lastAt) => {
   return times.length === 1 ? [times[0]! - HOUR_SEC, times[0]! + HOUR_SEC] : [firstAt, lastAt];
 };
 
-/** The first and the last bar need room on their outer sides. */
-const barSpanOf: uPlot.Range.Function = ({ data: [times] }) => [
-  times[0]! - MONTH_SEC / 2,
-  times[times.length - 1]! + MONTH_SEC / 2,
-];
-
 interface Appearance {
   width: number;
   height: number;
@@ -152,16 +144,15 @@ function optionsOf(
       language,
       stepSec >= MONTH_SEC ? "month" : stepSec >= DAY_SEC || at % DAY_SEC === 0 ? "day" : "clock",
     );
-  const isFilled = series.some((one) => one.isFilled === true || one.isBars === true);
+  const isFilled = series.some((one) => one.isFilled === true);
   const stepped = uPlot.paths.stepped?.({ align: 1 });
-  const bars = uPlot.paths.bars?.({ size: [0.7, 32, 3] });
   return {
     width,
     height,
     tzDate: (at) => uPlot.tzDate(new Date(at * 1000), "Etc/UTC"),
     cursor: { y: false, points: { size: 7 } },
     scales: {
-      x: { time: true, range: series[0]?.isBars === true ? barSpanOf : spanOf },
+      x: { time: true, range: spanOf },
       y: { range: range ?? ((_plot, low, high) => valueRange(low, high, isFilled)) },
     },
     axes: [
@@ -196,7 +187,6 @@ function optionsOf(
           points: { show: one.values.length === 1 },
           ...(one.isFilled === true && { fill: `${stroke}22` }),
           ...(one.isStepped === true && stepped !== undefined && { paths: stepped }),
-          ...(one.isBars === true && bars !== undefined && { paths: bars, fill: stroke, width: 0 }),
           value: (_plot, _value, _series, row) =>
             sentenceText(`${figureText(one.values[row ?? newest] ?? null, language)} ${one.unit}`, language, signs),
         };
