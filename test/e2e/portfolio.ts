@@ -101,14 +101,14 @@ describe("the portfolio", function () {
 
   it("calls nothing unknown while an answer is on its way", async () => {
     for (const path of [/\/v1\/markets\?/, /\/v1\/facilities\?/, /\/(calendar|outcomes|value)$/]) {
-      const { promise: released, resolve } = Promise.withResolvers<void>();
+      const { promise: released, resolve } = Promise.withResolvers<null>();
       await page.route(path, (route) => released.then(() => route.continue()));
       await page.goto("/portfolio");
       await page.getByText("Amounts in tUSD").waitFor();
       await page.waitForTimeout(1000);
       expect(await page.locator("main [aria-busy=true]").count(), String(path)).to.be.above(0);
       expect(await page.innerText("main"), String(path)).to.not.match(/unknown|not known|No payment|not be checked/);
-      resolve();
+      resolve(null);
       await page.unrouteAll({ behavior: "wait" });
     }
   });
