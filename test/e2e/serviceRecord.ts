@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect } from "chai";
 import type { Locator, Page } from "playwright-core";
 import { readSheet } from "read-excel-file/node";
@@ -8,6 +9,7 @@ import { until } from "../../server/base/until.ts";
 import { identityAnchor } from "../../server/protocol/telemetry/identity.ts";
 import type { LotRecord, RecordRow, RecordRows } from "../../server/schemas/record.ts";
 import type { IdentitySearch } from "../../server/schemas/registry.ts";
+import { runShell } from "../worlds/commands.ts";
 import { lookAt } from "./looking.ts";
 import { theStage, type Stage, type Visitor } from "./stage.ts";
 import { settled } from "./visiting.ts";
@@ -86,6 +88,16 @@ describe("a lot's service record", function () {
       .filter((line) => line[titles!.indexOf("Month")] === null)
       .map((line) => COLUMNS.map((title) => line[titles!.indexOf(title)] ?? 0));
     expect(saved.map(round)).to.deep.equal(shown);
+  });
+
+  it("gives a command that saves the table which the page shows", async () => {
+    await open(OPEN);
+    const command = await page.locator("#recompute pre").innerText();
+    const env = { PATH: process.env["PATH"]!, HOME: stage.folder, YOUR_NODE: stage.job.chainUrl };
+    const { code, out, said } = await runShell(stage.folder, env, command);
+    expect(code, out + said).to.equal(0);
+    const table = await (await fetch(`${stage.url}/v1/lots/1/record/gpus?hasMonths=true&format=csv`)).bytes();
+    expect(readFileSync(join(stage.folder, "lot-1.csv"), "utf8")).to.equal(Buffer.from(table).toString());
   });
 
   it("sorts by any column, in both directions", async () => {
@@ -205,7 +217,8 @@ describe("a lot's service record", function () {
     await open(`${OPEN}&anchor=${put.deviceId}`);
     expect(await page.innerText("main")).to.match(/do not add up[^]+Some hours are not known[^]+How hard have they/);
     expect(await page.locator(".answers").innerText()).to.match(/Not known\s+2 days\s+GPUs replaced\s+1/);
-    expect(await rows("meter").innerText()).to.contain("on the chain differ");
+    expect(await page.innerText("main")).not.to.match(/never down/i);
+    expect(await page.innerText(".service-table")).to.match(/do not add up[^]+Registered once[^]+on the chain differ/);
     expect(await rows("month").first().locator("td").nth(1).innerText()).to.match(/^Not known\D+$/);
     expect(await rowOf(put).innerText()).to.match(/Put in on[^]+some hours not known/);
     expect(await rowOf(taken).innerText()).to.match(/^Former GPU[^]+Taken out on[^]+Not measured/);

@@ -9,6 +9,7 @@ import {
   formatService,
   isAmongWorst,
   linkToOutage,
+  nameSpared,
   spanEpochs,
   splitLife,
   subtractShown,
@@ -66,6 +67,12 @@ describe("the page of a service record", () => {
     const gpus = [makeFigures(1, 9000, 0, true), makeFigures(1, 8999, 0, true), makeFigures(1, 10_000, 0), UNKNOWN];
     expect(gpus.map((gpu) => isAmongWorst(gpu, downtime))).to.deep.equal([true, false, false, false]);
     expect(isAmongWorst(gpus[0]!, { ...downtime, worst: band })).to.equal(false);
+  });
+
+  it("calls no GPU never down if it had a short stop, or if hours are unknown", () => {
+    const gaps = [{ month: "2027-01", fromEpoch: "1", toEpoch: "1", isPending: true }];
+    const names = [nameSpared("0", []), nameSpared("1", []), nameSpared("0", gaps)];
+    expect(names).to.deep.equal(["neverDown", "noOutage", "notDownSoFar"]);
   });
 
   it("sums up the other GPUs, and leaves a sum out rather than take an unknown figure for 0", () => {

@@ -7,7 +7,7 @@ import { Fact } from "../../../components/Fact.tsx";
 import { Split, Vital } from "../../../components/Vital.tsx";
 import { countText, dateText, percentText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { formatDownBriefly, formatHours, splitLife, type Period } from "./figures.ts";
+import { formatDownBriefly, formatHours, nameSpared, splitLife, type Period } from "./figures.ts";
 import { serviceWords } from "./serviceWords.ts";
 
 interface AnswersProps {
@@ -114,7 +114,7 @@ function Worked({ record: { total, gpuCount, leastActiveSec, mostActiveSec } }: 
   );
 }
 
-function Reliable({ record: { total, downtime, hosts, hostCount } }: AnswersProps) {
+function Reliable({ record: { total, downtime, hosts, hostCount, gaps } }: AnswersProps) {
   const words = useWords(serviceWords);
   const { language } = useLanguage();
   const { service } = total;
@@ -139,9 +139,9 @@ function Reliable({ record: { total, downtime, hosts, hostCount } }: AnswersProp
     <Answer
       title={words.reliable}
       figure={percentDownText(service.availabilityBps)}
-      unit={words.availability}
+      unit={gaps.length > 0 ? words.knownAvailability : words.availability}
       lines={[
-        line(Number(none.mostDownSec) > 0 ? words.noOutage : words.neverDown, none, "senior"),
+        line(words[nameSpared(none.mostDownSec, gaps)], none, "senior"),
         some.gpuCount > 0 && line(words.downUpTo(down(some.mostDownSec)), some, "equity"),
         worst.gpuCount > 0 && line(least === most ? words.downFor(most) : words.downFrom(least, most), worst, "loss"),
       ]}

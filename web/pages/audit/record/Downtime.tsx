@@ -2,7 +2,7 @@ import type { LotRecord } from "../../../../server/schemas/record.ts";
 import { Section } from "../../../components/Section.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { formatDownBriefly, formatService } from "./figures.ts";
+import { formatDownBriefly, formatService, nameSpared } from "./figures.ts";
 import type { Choice } from "./GpuRows.tsx";
 import { serviceWords } from "./serviceWords.ts";
 
@@ -15,11 +15,8 @@ interface DowntimeProps {
 }
 
 /** The hosts with the most downtime, each as a tray with a cell for each GPU. A cell opens that GPU's row. */
-export function Downtime({
-  record: { total, gpuCount, hosts, hostCount, downtime },
-  chosenId,
-  onChoose,
-}: DowntimeProps) {
+export function Downtime({ record, chosenId, onChoose }: DowntimeProps) {
+  const { total, gpuCount, hosts, hostCount, downtime, gaps } = record;
   const words = useWords(serviceWords);
   const { language } = useLanguage();
   if (total.service === null || hosts.length === 0) return null;
@@ -30,10 +27,10 @@ export function Downtime({
   const kinds = {
     worst: words.twiceAverage(average),
     some: words.hadOutage,
-    none: Number(downtime.none.mostDownSec) > 0 ? words.noOutage : words.neverDown,
+    none: words[nameSpared(downtime.none.mostDownSec, gaps)],
   };
   const describe = ({ downSec, isDownTogether, gpus }: LotRecord["hosts"][number]) => {
-    if (downSec === "0") return words.hostNeverDown;
+    if (downSec === "0") return words[nameSpared(downSec, gaps)].toLowerCase();
     return isDownTogether ? words.downTogether(count(gpus.length)) : words.downInAll(down(downSec));
   };
   return (

@@ -75,6 +75,8 @@ export function GpuTable({ record, period, choice, children }: GpuTableProps) {
         </>
       }
     >
+      {/* A search scrolls past the warning at the top of the page. */}
+      {record.isSameAsMeter === false && <p className="bad service-finding">{words.differs}</p>}
       {children}
       <TableFrame label={words.tableTitleSorted}>
         <Table className="table figures" horizontalSpacing="sm">

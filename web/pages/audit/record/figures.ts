@@ -90,3 +90,9 @@ export function subtractShown(total: Figures, shown: readonly Figures[]) {
 export function linkToOutage(lotId: string, deviceId: string, { fromEpoch, deviceIndex, hasReading }: Outage): string {
   return `/audit?lot=${lotId}&epoch=${fromEpoch}&${hasReading ? `device=${deviceId}` : `absent=${deviceIndex}`}`;
 }
+
+/** The key of the text for GPUs without an outage. They were "never down" only if that is known of every second. */
+export function nameSpared(mostDownSec: string | null, gaps: LotRecord["gaps"]) {
+  if (Number(mostDownSec) > 0) return "noOutage";
+  return gaps.length > 0 ? "notDownSoFar" : "neverDown";
+}
