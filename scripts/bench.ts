@@ -18,6 +18,7 @@ const MEASURES: Record<Group, () => Promise<Row[]>> = {
   scale: async () => (await import("./bench/scale.ts")).scaleRows(log, scale),
   strangers: async () => (await import("./bench/strangers.ts")).strangerRows(log),
   age: async () => (await import("./bench/age.ts")).ageRows(log, { lots, rows: picked }),
+  record: async () => (await import("./bench/record.ts")).recordRows(log),
 };
 
 const rows: Row[] = [];

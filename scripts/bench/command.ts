@@ -4,12 +4,23 @@ import { MAX_REPORTED_LOTS } from "../../server/protocol/telemetry/lotList.ts";
 import { whole as between } from "../../world/options.ts";
 
 /** The groups of measurements; each gives a set of rows. */
-export const GROUPS = ["gas", "ingest", "epoch", "api", "history", "tabs", "scale", "strangers", "age"] as const;
+export const GROUPS = [
+  "gas",
+  "ingest",
+  "epoch",
+  "api",
+  "history",
+  "tabs",
+  "scale",
+  "strangers",
+  "age",
+  "record",
+] as const;
 
 export type Group = (typeof GROUPS)[number];
 
 /** The groups that take long, and are measured only if they are named. */
-const NAMED_ONLY: readonly Group[] = ["scale", "strangers", "age"];
+const NAMED_ONLY: readonly Group[] = ["scale", "strangers", "age", "record"];
 
 export interface BenchOptions {
   only: Group[];

@@ -130,7 +130,7 @@ async function measure(closing: Closing, log: Log): Promise<Row[]> {
   ];
 }
 
-async function postReading({ apiUrl }: Program, json: object): Promise<void> {
+export async function postReading({ apiUrl }: Program, json: object): Promise<void> {
   const request = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(json) };
   const answer = await timedFetch(`${apiUrl}/v1/readings`, request);
   const text = await answer.text();
