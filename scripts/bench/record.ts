@@ -12,14 +12,14 @@ import { insertBlocks, insertEvents } from "../../server/chain/events.ts";
 import { busyFleet } from "../../server/cli/measure/busyFleet.ts";
 import { startProgram } from "../../server/local.ts";
 import type { Hex } from "../../server/protocol/bytes.ts";
-import { aggregate, initialState } from "../../server/protocol/telemetry/aggregate.ts";
+import { aggregate, initialState, type Carry } from "../../server/protocol/telemetry/aggregate.ts";
 import { identityAnchor } from "../../server/protocol/telemetry/identity.ts";
 import { identityLines } from "../../server/protocol/telemetry/identityTree.ts";
 import { addMeter, emptyMeter, packMeter, type Meter } from "../../server/protocol/telemetry/meter.ts";
 import { readingSetLines } from "../../server/protocol/telemetry/publication.ts";
 import { readingDomain } from "../../server/protocol/telemetry/reading.ts";
 import { meterWordsOf } from "../../server/protocol/telemetry/report.ts";
-import { epochEndAt } from "../../server/protocol/units.ts";
+import { MILLI, epochEndAt, floorCarry, floorWh } from "../../server/protocol/units.ts";
 import { readRecord, readRecordRows } from "../../server/readmodel/record/answers.ts";
 import { startRecorder } from "../../server/readmodel/record/recorder.ts";
 import type { Sources } from "../../server/readmodel/readmodel.ts";
@@ -188,7 +188,7 @@ async function openToldLot(
     nodeId: BigInt(1 + (index >> 3)),
   }));
   const anchors = devices.map(({ name }) => identityAnchor(name));
-  const hours: { dataHash: Hex; growth: Meter }[] = [];
+  const hours: { dataHash: Hex; growth: Meter; carry: Carry }[] = [];
   for (let epoch = FIRST_EPOCH; hours.length < FILE_COUNT; epoch++) {
     const readings = readingsOf(epoch).map(({ reading, ...rest }) => {
       const first = 8 * (Number(reading.nodeId) - 1);
@@ -201,10 +201,11 @@ async function openToldLot(
     });
     const { dataHash, state } = aggregate(epoch, initialState(epoch), [lot], readings);
     await files.put("readings", dataHash, readingSetLines(epoch, state, readings));
-    hours.push({ dataHash, growth: state.lots[0]!.meter });
+    hours.push({ dataHash, growth: state.lots[0]!.meter, carry: state.lots[0]!.carry });
   }
 
   let [block, epoch, meter] = [0n, FIRST_EPOCH, emptyMeter(lot.gpuCount)];
+  let [energy, active] = [floorWh(0n, 0n), floorWh(0n, 0n)];
   const tell = async (contract: "registry" | "telemetry", name: string, time: bigint, args: object) => {
     const hash = toBeHex(++block, 32) as Hex;
     await insertBlocks(store.db, [{ number: block, hash, time }]);
@@ -231,8 +232,14 @@ async function openToldLot(
     sources,
     async reportDays(dayCount: number) {
       for (let count = 0; count < 24 * dayCount; count++, epoch++) {
-        const { dataHash, growth } = hours[count % FILE_COUNT]!;
-        meter = addMeter(meter, growth);
+        const { dataHash, growth, carry } = hours[count % FILE_COUNT]!;
+        // As in the oracles' own sums, the parts of a Wh and of a second go on to the next hour.
+        [energy, active] = [
+          floorWh(carry.gpuMJ, energy.remainder),
+          floorCarry(carry.smActiveMilliSec, active.remainder, MILLI),
+        ];
+        const carried = { ...emptyMeter(0n), gpuEnergyWh: energy.quotient, smActiveGpuSec: active.quotient };
+        meter = addMeter(addMeter(meter, carried), growth);
         const report = {
           dataHash,
           devicesReportingCount: String(growth.reportingCount),

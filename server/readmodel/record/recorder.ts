@@ -39,6 +39,7 @@ export function startRecorder(
     if (lock === undefined) return;
     try {
       if (isStopped) return;
+      const isNewDay = hash !== tried?.hash;
       tried = { hash, againMs: performance.now() + FAILURE_RETRY_MS };
       const { isWhole, troubles } = await thread.run(
         "add",
@@ -46,7 +47,7 @@ export function startRecorder(
         archive.place,
       );
       tried.againMs = isWhole ? Infinity : performance.now() + GAP_RETRY_MS;
-      for (const trouble of troubles) log(`service record: ${trouble}`);
+      if (isNewDay) for (const trouble of troubles) log(`service record: ${trouble}`);
     } finally {
       await lock.release();
     }
