@@ -59,6 +59,7 @@ describe("portal: addresses that the API names", () => {
     refuses("a class of it", calling("strangersClass"));
     refuses("a token that only names a true facility", calling("claimingClass"));
     refuses("a payment in another token", calling("facility"), moving("transfer", "strangersToken", "operator"));
+    refuses("a call of a listed token that is no payment", moving("transfer", "yen", "operator"), calling("yen"));
     refuses("a listed token as a spender", moving("approve", "asset", "yen"));
   });
 

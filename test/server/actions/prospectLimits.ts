@@ -282,6 +282,19 @@ describe("the yield and the loss that a preview names", () => {
       const { investedYieldBps, downturnBps, tranches } = await readVaultProspects(api, undefined);
       return [investedYieldBps, downturnBps, tranches[0]!.downturnBps];
     })("give a vault's yield without its cash, and its loss in a downturn with it", {}, "1000, 4000, 8000");
+    checkOf(async (api) => {
+      const asked: unknown[] = [];
+      const request = (_: string, path: string) => {
+        asked.push(path);
+        return api.request("GET", path);
+      };
+      const list = (_path: string, _key: string, query: { currency?: string }) => {
+        asked.push(query.currency);
+        return [];
+      };
+      await readVault({ request, list } as never, "JPY");
+      return asked;
+    })("are those of the vault in the holding's own currency", {}, "v1/vault?currency=JPY, JPY");
     const checkDeposit = checkOf((api) => readDeposit(api, MARKET.id));
     checkDeposit("are a deposit's part of the market's loss", {}, "400, 1530");
     checkDeposit("are unknown in a stranger's market", { portal: { market: { isInDeployment: false } } }, "null, null");

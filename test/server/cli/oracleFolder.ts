@@ -199,6 +199,8 @@ describe("an oracle firm's folder", function () {
       const saved = await bond(OWNER, "--as", owner, "--safe-file", "safe.json", "--session", "session.json");
       expect(readFileSync(at("safe.json"), "utf8"), saved.said).to.contain(world.deployment.addresses.bonds);
       expect(await standing()).to.equal(0n);
+      await bond(OWNER, "--amount", "1000");
+      expect(await standing()).to.equal(1000n * 10n ** 6n);
       expect((await bond(OWNER)).out).to.contain("secures nothing");
       expect((await bond(OWNER)).out).to.contain("required amount already");
       expect(await standing()).to.equal(await contracts().bonds.requiredOracleAssets());

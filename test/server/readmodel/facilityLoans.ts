@@ -19,6 +19,7 @@ describe("what a facility's borrower owes", () => {
 
   it("is only what was drawn while the facility funds, and nothing before or after its life", () => {
     expect(loanIn("Funding", "700").owedAssets).to.equal("700");
+    expect(loanIn("Funding").owedAssets, "the equity's part of the draws is no debt").to.equal("4050");
     for (const state of ["Raising", "Refunding", "Closed"] as const) expect(loanIn(state).owedAssets).to.equal("0");
   });
 });

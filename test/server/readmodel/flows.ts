@@ -98,7 +98,7 @@ describe("flows out of events", () => {
       "markets",
       at.markets,
       "CreateMarket",
-      { id: word(7), params: { loanToken: at.asset, collateralToken: at.token } },
+      { id: word(7), params: { loanToken: at.asset, collateralToken: at.token, lltv: "0" } },
     ]);
     await addEvents(moved(ZeroAddress, at.holder, "1000"), moved(ZeroAddress, at.other, "1000"));
   });
@@ -118,7 +118,7 @@ describe("flows out of events", () => {
     const seized = { caller: at.other, borrower: at.holder, seizedCollateralShares: "200", repaidAssets: "190" };
     await addEvents(market("Borrow", { onBehalf: at.holder, assets: "180", shares: "18" }));
     await addEvents(
-      market("Liquidate", { ...seized, repaidShares: "18", badDebtShares: "0" }),
+      market("Liquidate", { ...seized, repaidShares: "18", badDebtShares: "0", badDebtAssets: "0" }),
       moved(at.markets, at.other, "200"),
     );
     expect(shown(await newest())).to.equal("Seized -200 190 200 -10 800 800");
@@ -270,7 +270,7 @@ describe("flows out of events", () => {
 
     it("leave out a false token that a stranger lent in the account's name, until the account takes it", async () => {
       const [victim, id] = [account(31), word(8)];
-      const params = { loanToken: account(32), collateralToken: at.token };
+      const params = { loanToken: account(32), collateralToken: at.token, lltv: "0" };
       const lent = { id, caller: at.other, onBehalf: victim, assets: "9000000", shares: "9" };
       const kinds = async () => (await model.taxBooks(victim, 1970, "fifo")).entries.map(({ kind }) => kind);
       await addEvents(["markets", at.markets, "CreateMarket", { id, params }], market("Supply", lent));
@@ -414,6 +414,51 @@ describe("flows out of events", () => {
         expect(taxFileOf({ ...books, entries: named }, form).body.toString())
           .to.include(",'=1+1")
           .and.not.include(",=");
+    });
+  });
+
+  describe("at the end of a year", () => {
+    const owner = account(50);
+    const [dollars, yen, falseOnes] = [word(20), word(21), word(22)];
+    const create = (id: string, loanToken: string): TestEvent => [
+      "markets",
+      at.markets,
+      "CreateMarket",
+      { id, params: { loanToken, collateralToken: at.token, lltv: "0" } },
+    ];
+    const move = (name: string, id: string, caller: string, assets: string) =>
+      market(name, { id, caller, onBehalf: owner, assets, shares: `${assets}000000` });
+    const readLoans = async (year: number) => {
+      const { loans } = await model.closingOf(await model.taxYear(owner, year, "fifo"));
+      return loans.map(({ kind, place, assets }) => [kind, place, assets]);
+    };
+
+    before(async () => {
+      block = 362n;
+      await addEvents(create(dollars, at.asset), create(yen, account(51)), create(falseOnes, account(52)));
+      await addEvents(
+        move("Supply", dollars, owner, "100"),
+        move("Borrow", yen, owner, "20"),
+        move("Supply", falseOnes, at.other, "9000"),
+      );
+      await addEvents(move("Supply", dollars, owner, "3")); // in the first second of 1971
+      block = 800n;
+      const accrual = { interestAssets: "0", feeShares: "0", ratePerSecondWad: "0" };
+      await addEvents(...[dollars, yen, falseOnes].map((id) => market("AccrueInterest", { id, ...accrual })));
+    });
+
+    it("leave deposits and debts in each of the account's tokens, but none in a stranger's false token", async () => {
+      expect(await readLoans(1970)).to.deep.equal([
+        ["Lent", dollars, 100n],
+        ["Borrowed", yen, -20n],
+      ]);
+    });
+
+    it("leave a debt in a second token that did not move in that year", async () => {
+      expect(await readLoans(1971)).to.deep.equal([
+        ["Lent", dollars, 103n],
+        ["Borrowed", yen, -20n],
+      ]);
     });
   });
 });

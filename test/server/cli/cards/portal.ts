@@ -14,8 +14,10 @@ import { contractsAt, send } from "../../../../server/protocol/contracts.ts";
 import type { Deployment } from "../../../../server/protocol/deployment.ts";
 import type { OracleCard } from "../../../../server/protocol/oracleCards.ts";
 import { PERMITS, selectorOf } from "../../../../server/protocol/permits.ts";
+import { DAY_SEC } from "../../../../server/protocol/seconds.ts";
+import { createdIn, facilitySettings } from "../../../../world/facility.ts";
 import { runHere } from "../../../worlds/commands.ts";
-import { startWorld, type RunningWorld } from "../../../worlds/withProgram.ts";
+import { START_AT, startWorld, type RunningWorld } from "../../../worlds/withProgram.ts";
 import { serve, type Served } from "../../agent/places.ts";
 import { ISSUED_AT, cardOf } from "./signed.ts";
 
@@ -168,7 +170,7 @@ describe("a user's commands, with only a portal and a node", () => {
     expect(await pinned()).to.deep.include({ code: 1, saved: changed.saved });
   });
 
-  it("take a later facility as the chain has it, and its markets only if the deployment is guarded", async () => {
+  it("take a later facility as the chain has it, and only its own markets, if the deployment is guarded", async () => {
     const { deployment } = world;
     served.deployment = { ...deployment, facilities: [] };
     await pinned();
@@ -184,7 +186,11 @@ describe("a user's commands, with only a portal and a node", () => {
     const { address, classTokens } = real;
     expect(saved.facilities).to.deep.equal([{ address, classTokens, prices: [], markets: [] }]);
 
-    const { authority, markets: lending } = contractsAt(deployment.addresses, world.cast.admin.connect(world.provider));
+    const {
+      authority,
+      markets: lending,
+      facilities: factory,
+    } = contractsAt(deployment.addresses, world.cast.admin.connect(world.provider));
     const { selector, role } = MARKET_CREATION;
     await send(authority.setTargetFunctionRole(deployment.addresses.markets, [selector], ROLES[role].roleId));
     const markets = real.markets.map((market) => ({ ...market, oracle: STRANGER.address }));
@@ -193,9 +199,17 @@ describe("a user's commands, with only a portal and a node", () => {
     expect((await pinned()).saved.facilities[0]!.markets).to.deep.equal([]);
 
     await send(lending.enableLltv(GUARDED_LLTV_WAD));
+    const dates = { raiseUntilAt: START_AT + 9 * DAY_SEC, firstPaymentAt: START_AT + 40 * DAY_SEC };
+    const offering = { name: "Other", symbol: "OTHER", seniorAssets: 7n * 10n ** 9n, costAssets: 10n ** 10n, ...dates };
+    const other = createdIn(await send(factory.create(facilitySettings(deployment.addresses, world.cast, offering))));
     const { CLOSED } = PERMITS;
     await send(authority.setTargetFunctionRole(deployment.addresses.facilities, [selectorOf(CLOSED)], CLOSED.roleId));
-    expect((await pinned()).saved.facilities[0]!.markets).to.deep.equal(real.markets);
+    // The portal also names the same markets under a facility whose shares are not their collateral.
+    served.deployment = {
+      ...deployment,
+      facilities: [real.address, other.facility].map((address) => ({ ...real, address, markets })),
+    };
+    expect((await pinned()).saved.facilities.map((one) => one.markets)).to.deep.equal([real.markets, []]);
   });
 
   describe("while oracles are absent", () => {

@@ -1,0 +1,39 @@
+import { expect } from "chai";
+
+import { leaseRents } from "../../../server/model/financing/rents.ts";
+import { leaseEndAt, openLease } from "../../../server/model/lease.ts";
+import { forecastOf, type LeavableLot } from "../../../server/model/rentStops.ts";
+import { startOf } from "../../../server/model/risk/start.ts";
+import { addMonths } from "../../../server/protocol/calendar.ts";
+import { readDeal } from "../../../simulate/deal.ts";
+import { leaseTerms } from "./stage.ts";
+
+describe("the scenario in which a lessee leaves", () => {
+  const { facility, fundedAt } = startOf(readDeal("equipment-abs").content);
+  const nowAt = BigInt(fundedAt);
+
+  /** A lot that is leased for a year. Leaving after the firm months costs 10 for each month that is left. */
+  function leaseLot(lotId: string, lessee: string, baseRentAssets: bigint, minPeriodCount: number): LeavableLot {
+    const exit = { ...leaseTerms().exit, minPeriodCount, terminationFeeAssets: 10n, purchaseAssets: 0n };
+    const lease = openLease(leaseTerms({ startAt: nowAt, baseRentAssets, exit }), "payee");
+    const letting = { ...lease, isFixed: true, escrowAssets: 0n, dueSec: 0n };
+    const rents = leaseRents(letting, nowAt);
+    return { lotId, lessee, letting, rents, leasedUntilAt: leaseEndAt(lease), optionAssets: 0n, bookAt: () => 0 };
+  }
+  const findLeaving = (lots: LeavableLot[], state = facility.state) =>
+    forecastOf({ ...facility, state }, lots, nowAt, 0n, true).stops.find(({ scenario }) => scenario === "Leaving");
+  const small = leaseLot("2", "small", 150n, 2);
+
+  it("begins at the largest lessee's first exit, and has the fees of all its leases and of no other", () => {
+    const lots = [leaseLot("0", "large", 100n, 9), leaseLot("1", "large", 100n, 6), small];
+    expect(findLeaving(lots)).to.include({ stopAt: String(addMonths(nowAt, 6)), feeAssets: "90" });
+  });
+
+  it("is left out if only a smaller lessee can leave", () => {
+    expect(findLeaving([leaseLot("0", "large", 200n, 12), small])).to.equal(undefined);
+  });
+
+  it("is left out in enforcement", () => {
+    expect([findLeaving([small])?.scenario, findLeaving([small], "Enforcement")]).to.deep.equal(["Leaving", undefined]);
+  });
+});
