@@ -14,7 +14,7 @@ const { histories, seed } = new Command("npm run differential --")
   .parse()
   .opts<{ histories: number; seed: number }>();
 
-const files = ["test/differential/facility.ts", "test/differential/leases.ts"];
+const files = ["test/differential/facility.test.ts", "test/differential/leases.test.ts"];
 const settings = { DIFFERENTIAL_HISTORIES: String(histories), DIFFERENTIAL_SEED: String(seed) };
 const { failed } = await runTests("mocha", files, { env: settings, limitMs: LIMIT_MS });
 process.exit(failed === 0 ? 0 : 1);

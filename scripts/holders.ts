@@ -2,5 +2,5 @@
 // takes a minute; npm run test:long runs the same with 300.
 import { runTests } from "./checks/runner.ts";
 
-const { failed } = await runTests("mocha", ["test/contracts/facility/holders.ts"], { env: { HOLDERS: "10000" } });
+const { failed } = await runTests("mocha", ["test/contracts/facility/holders.test.ts"], { env: { HOLDERS: "10000" } });
 process.exit(failed === 0 ? 0 : 1);

@@ -41,7 +41,7 @@ async function playHistories(): Promise<Outcome> {
       COALITION_DEPTH: String(depth),
       COALITION_SEED: String(seed + from),
     };
-    return runTests("mocha", ["test/coalition/histories.ts"], { env, limitMs: LIMIT_MS });
+    return runTests("mocha", ["test/coalition/histories.test.ts"], { env, limitMs: LIMIT_MS });
   };
   const outcomes = await Promise.all(Array.from({ length: jobCount }, (_, job) => play(job)));
   const sum = (part: "passed" | "failed" | "skipped") => outcomes.reduce((total, outcome) => total + outcome[part], 0);
@@ -54,7 +54,7 @@ async function plantFaults(): Promise<Outcome> {
   process.on("exit", () => rmSync(copy, { recursive: true, force: true }));
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.once(signal, () => process.exit(1));
   const env = { SUITE_BUILT: "true", MUTATED: "true" };
-  return runTests("mocha", ["test/coalition/planted.ts"], { root: copy, env, limitMs: LIMIT_MS });
+  return runTests("mocha", ["test/coalition/planted.test.ts"], { root: copy, env, limitMs: LIMIT_MS });
 }
 
 const { failed } = await (faults ? plantFaults() : playHistories());

@@ -83,7 +83,7 @@ export function gasPage(tableOf: TableOf): string {
   const gas = JSON.parse(readFileSync(join(ROOT, "test/snapshots/gas.json"), "utf8")) as Record<string, number>;
   const rows = Object.entries(gas).map(([what, units]) => [what, units.toLocaleString("en")]);
   return (
-    headed("Gas", "Measured by test/snapshots/gas.ts on every run, at the prices before the Amsterdam fork.") +
+    headed("Gas", "Measured by test/snapshots/gas.test.ts on every run, at the prices before the Amsterdam fork.") +
     tableOf(["call", "gas"], rows)
   );
 }

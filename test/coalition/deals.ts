@@ -1,7 +1,7 @@
 import type { Ownership } from "../../server/protocol/deal.ts";
-import { DAY, PARTS, UNIT } from "../contracts/capital-stage.ts";
-import type { Signer } from "../contracts/capital-values.ts";
-import { at, FEE, FEE_EXCESS, INTEREST, PRINCIPAL, RESERVE, RESIDUAL, TRAP } from "../contracts/facility-world.ts";
+import { DAY, PARTS, UNIT } from "../contracts/capitalStage.ts";
+import type { Signer } from "../contracts/capitalValues.ts";
+import { at, FEE, FEE_EXCESS, INTEREST, PRINCIPAL, RESERVE, RESIDUAL, TRAP } from "../contracts/facilityWorld.ts";
 import { has, placeOf } from "./chain/contracts.ts";
 import { INDEX_ID } from "./rates.ts";
 import type { System } from "./system.ts";

@@ -1,6 +1,6 @@
 import { id } from "ethers";
-import { HOUR } from "../contracts/capital-stage.ts";
-import { POINTS_BPS } from "../contracts/capital-values.ts";
+import { HOUR } from "../contracts/capitalStage.ts";
+import { POINTS_BPS } from "../contracts/capitalValues.ts";
 import { isDateDue, keepDay } from "./actors/keeper.ts";
 import { liquidation, loansOf } from "./actors/liquidator.ts";
 import { askBack, fulfil } from "./actors/redeemer.ts";

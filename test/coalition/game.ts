@@ -1,6 +1,6 @@
 import { switchedOn } from "../../scripts/mutate/schemata.ts";
 import type { Ownership } from "../../server/protocol/deal.ts";
-import type { Signer } from "../contracts/capital-values.ts";
+import type { Signer } from "../contracts/capitalValues.ts";
 import { appraise } from "./appraising.ts";
 import { ANYTHING } from "./chain/chain.ts";
 import { Sheet } from "./chain/sheet.ts";

@@ -1,6 +1,6 @@
 import type { Builder } from "../../server/deploy/builder.ts";
 import { buildSystem } from "../../server/deploy/deploy.ts";
-import { HOUR } from "../contracts/capital-stage.ts";
+import { HOUR } from "../contracts/capitalStage.ts";
 import { placeOf } from "./chain/contracts.ts";
 import { equip, openChain } from "./system.ts";
 

@@ -1,6 +1,6 @@
 import { id } from "ethers";
-import { DAY, HOUR } from "../contracts/capital-stage.ts";
-import { POINTS_BPS } from "../contracts/capital-values.ts";
+import { DAY, HOUR } from "../contracts/capitalStage.ts";
+import { POINTS_BPS } from "../contracts/capitalValues.ts";
 import { seenNow } from "../contracts/seen.ts";
 import { has } from "./chain/contracts.ts";
 import { GPU_COUNT, hoursOf, ORIGIN_AT, type Gpus } from "./compute/gpus.ts";

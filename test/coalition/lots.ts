@@ -1,5 +1,5 @@
-import { COMMISSIONED_AT, UNIT } from "../contracts/capital-stage.ts";
-import { at } from "../contracts/facility-world.ts";
+import { COMMISSIONED_AT, UNIT } from "../contracts/capitalStage.ts";
+import { at } from "../contracts/facilityWorld.ts";
 
 // The lots whose hardware the game keeps a record of. Lots 5 and 6 serve only bonds and disputes (surety.ts).
 

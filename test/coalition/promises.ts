@@ -1,6 +1,6 @@
-import { CLOSED } from "../contracts/facility-world.ts";
-import { WAD } from "../contracts/capital-places.ts";
-import { HOUR } from "../contracts/capital-stage.ts";
+import { CLOSED } from "../contracts/facilityWorld.ts";
+import { WAD } from "../contracts/capitalPlaces.ts";
+import { HOUR } from "../contracts/capitalStage.ts";
 import { placeOf } from "./chain/contracts.ts";
 import { hold } from "./compute/rules.ts";
 import { DUST, type Game } from "./game.ts";

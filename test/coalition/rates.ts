@@ -1,5 +1,5 @@
 import { encodeBytes32String, toUtf8Bytes, hexlify, ZeroAddress } from "ethers";
-import { DAY } from "../contracts/capital-stage.ts";
+import { DAY } from "../contracts/capitalStage.ts";
 import type { System } from "./system.ts";
 
 // The rates of a stage whose token is a euro. It starts at one dollar, so that all sums of the stage stay as they are.

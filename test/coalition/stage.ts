@@ -1,11 +1,11 @@
 import { id, MaxUint256 } from "ethers";
 import type { Ownership } from "../../server/protocol/deal.ts";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
-import { openMarkets } from "../contracts/capital-places.ts";
-import { A, DAY, FUNDED_AT, PARTS, R, UNIT, type CapitalStage } from "../contracts/capital-stage.ts";
-import type { Signer } from "../contracts/capital-values.ts";
-import { openVault } from "../contracts/capital-vault.ts";
-import { FOREVER, US } from "../contracts/facility-world.ts";
+import { openMarkets } from "../contracts/capitalPlaces.ts";
+import { A, DAY, FUNDED_AT, PARTS, R, UNIT, type CapitalStage } from "../contracts/capitalStage.ts";
+import type { Signer } from "../contracts/capitalValues.ts";
+import { openVault } from "../contracts/capitalVault.ts";
+import { FOREVER, US } from "../contracts/facilityWorld.ts";
 import { MODEL } from "../contracts/reports.ts";
 import { openCompute } from "./compute/stage.ts";
 import { ADVANCE_BPS, createDeal, LETTING_RULES, type Offer } from "./deals.ts";

@@ -2,8 +2,8 @@ import { id } from "ethers";
 import type { Hex } from "../../server/protocol/bytes.ts";
 import { identityAnchor } from "../../server/protocol/telemetry/identity.ts";
 import { identityRootOf, type IdentifiedDevice } from "../../server/protocol/telemetry/identityTree.ts";
-import { COMMISSIONED_AT, DAY, UNIT } from "../contracts/capital-stage.ts";
-import type { Signer } from "../contracts/capital-values.ts";
+import { COMMISSIONED_AT, DAY, UNIT } from "../contracts/capitalStage.ts";
+import type { Signer } from "../contracts/capitalValues.ts";
 import { MODEL } from "../contracts/reports.ts";
 import type { System } from "./system.ts";
 

@@ -1,9 +1,9 @@
 import { dataSlice, getAddress, id, toQuantity } from "ethers";
 import { network } from "hardhat";
 import type { Facilities, Gate, Leases, MockCoin, MockMeters, Registry, Valuation } from "../../types/index.ts";
-import { DAY, HOUR } from "../contracts/capital-stage.ts";
-import { deployIndex, deployValuation, POINTS_BPS, type Ethers, type Signer } from "../contracts/capital-values.ts";
-import { accessManager, at, CREDENTIAL, FOREVER, US } from "../contracts/facility-world.ts";
+import { DAY, HOUR } from "../contracts/capitalStage.ts";
+import { deployIndex, deployValuation, POINTS_BPS, type Ethers, type Signer } from "../contracts/capitalValues.ts";
+import { accessManager, at, CREDENTIAL, FOREVER, US } from "../contracts/facilityWorld.ts";
 import { MODEL } from "../contracts/reports.ts";
 import { Chain } from "./chain/chain.ts";
 import { Contracts, has, placeOf } from "./chain/contracts.ts";

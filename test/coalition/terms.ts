@@ -1,8 +1,8 @@
 import { id, toBeHex } from "ethers";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
-import { DAY, RENT } from "../contracts/capital-stage.ts";
-import type { Signer } from "../contracts/capital-values.ts";
-import { domainOf, STEPPED_TYPES, TERMS_TYPES, type RentStep, type Terms } from "../contracts/leases-stage.ts";
+import { DAY, RENT } from "../contracts/capitalStage.ts";
+import type { Signer } from "../contracts/capitalValues.ts";
+import { domainOf, STEPPED_TYPES, TERMS_TYPES, type RentStep, type Terms } from "../contracts/leasesStage.ts";
 import { placeOf } from "./chain/contracts.ts";
 import type { System } from "./system.ts";
 

@@ -1,4 +1,4 @@
-import { CLOSED, ENFORCEMENT } from "../contracts/facility-world.ts";
+import { CLOSED, ENFORCEMENT } from "../contracts/facilityWorld.ts";
 import { cellsOf, leaseCellsOf, PLENTY } from "./cells.ts";
 import type { Cell, Sheet } from "./chain/sheet.ts";
 import { Ledger } from "./compute/ledger.ts";

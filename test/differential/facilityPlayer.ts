@@ -1,5 +1,5 @@
 import type { Interface, Signer } from "ethers";
-import type { World } from "../contracts/facility-world.ts";
+import type { World } from "../contracts/facilityWorld.ts";
 import type { Surroundings } from "../../server/model/collateral.ts";
 import type * as model from "../../server/model/facility.ts";
 import type { PaymentDate } from "../../server/model/payment.ts";

@@ -4,7 +4,7 @@ import { periodOf, publishRate, type Facility } from "../../server/model/facilit
 import { reserveDue } from "../../server/model/steps.ts";
 import type { ClassTerms, FacilityTerms } from "../../server/model/types.ts";
 import { RAY } from "../../server/protocol/units.ts";
-import type { World } from "../contracts/facility-world.ts";
+import type { World } from "../contracts/facilityWorld.ts";
 import { ADMIN, type FacilityPlayer } from "./facilityPlayer.ts";
 import type { Random } from "./random.ts";
 

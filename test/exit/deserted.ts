@@ -17,7 +17,7 @@ import { fund } from "../../world/seed.ts";
 import type { Closing } from "../../server/base/closing.ts";
 import { askOwn } from "../../server/localChain/rpc.ts";
 import { contractsAt, send, sendAppraisal } from "../../server/protocol/contracts.ts";
-import { at, DAY, USD } from "../contracts/facility-world.ts";
+import { at, DAY, USD } from "../contracts/facilityWorld.ts";
 import { idle, later, Pen } from "../contracts/reports.ts";
 import { installedNodes } from "../packages/firstReading.ts";
 import { runHere } from "../worlds/commands.ts";

@@ -1,6 +1,6 @@
 import { encodeBytes32String } from "ethers";
 
-import { createWorld } from "../contracts/facility-world.ts";
+import { createWorld } from "../contracts/facilityWorld.ts";
 import { ANYONE, FacilityPlayer, openStage, SPONSOR, type Both } from "../differential/facilityPlayer.ts";
 import { collect } from "../differential/money.ts";
 import { create, perform, subscribe } from "../differential/raise.ts";

@@ -1,6 +1,6 @@
 import { id } from "ethers";
-import { HOUR } from "../../contracts/capital-stage.ts";
-import { ENFORCEMENT, FUNDING, PERFORMING } from "../../contracts/facility-world.ts";
+import { HOUR } from "../../contracts/capitalStage.ts";
+import { ENFORCEMENT, FUNDING, PERFORMING } from "../../contracts/facilityWorld.ts";
 import { MODEL } from "../../contracts/reports.ts";
 import { appraise, pledgedLots } from "../appraising.ts";
 import { keepCompute } from "../compute/keeper.ts";

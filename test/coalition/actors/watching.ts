@@ -1,4 +1,4 @@
-import { HOUR } from "../../contracts/capital-stage.ts";
+import { HOUR } from "../../contracts/capitalStage.ts";
 import type { Game } from "../game.ts";
 import { DAY } from "../stage.ts";
 import { bidForLots } from "./bidder.ts";

@@ -1,5 +1,5 @@
 import { toQuantity, ZeroAddress } from "ethers";
-import type { Ethers } from "../../contracts/capital-values.ts";
+import type { Ethers } from "../../contracts/capitalValues.ts";
 
 // The game's simulated chain. Its clock stands still until the game moves it, so any number of transactions share one
 // second, as those of one block do. It also counts what has changed, so that a view is not read again without need.

@@ -8,7 +8,7 @@ import {
   type TypedDataField,
 } from "ethers";
 import { artifacts } from "hardhat";
-import type { Signer } from "../../contracts/capital-values.ts";
+import type { Signer } from "../../contracts/capitalValues.ts";
 import { ANYTHING, keyOf, type Chain } from "./chain.ts";
 
 // Contracts and signers with the interface of ethers and a fraction of its cost. A history makes thousands of calls,

@@ -1,5 +1,5 @@
 import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
-import { FUNDED_AT, HOUR } from "../../contracts/capital-stage.ts";
+import { FUNDED_AT, HOUR } from "../../contracts/capitalStage.ts";
 import type { CoalitionStage } from "../stage.ts";
 
 // Records what the GPUs really did in each hour. The meters, and what buyers and payers owe, are computed from it.

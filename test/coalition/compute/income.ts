@@ -1,4 +1,4 @@
-import { HOUR } from "../../contracts/capital-stage.ts";
+import { HOUR } from "../../contracts/capitalStage.ts";
 import type { Game } from "../game.ts";
 import { money } from "../violation.ts";
 import { hold, weekIndexAssets } from "./rules.ts";

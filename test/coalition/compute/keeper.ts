@@ -1,4 +1,4 @@
-import { HOUR } from "../../contracts/capital-stage.ts";
+import { HOUR } from "../../contracts/capitalStage.ts";
 import { demand } from "../demand.ts";
 import { DUST, type Game } from "../game.ts";
 import { refused } from "../refusal.ts";

@@ -1,7 +1,7 @@
 import type { LogDescription } from "ethers";
 import { rightIdOf, rightOf } from "../../../server/protocol/compute/rights.ts";
 import type * as Market from "../../../types/compute/ComputeMarket.ts";
-import { DAY, HOUR } from "../../contracts/capital-stage.ts";
+import { DAY, HOUR } from "../../contracts/capitalStage.ts";
 import type { Cell, Sheet } from "../chain/sheet.ts";
 import { PEOPLE, type CoalitionStage, type Person } from "../stage.ts";
 import { hold } from "../violation.ts";

@@ -1,4 +1,4 @@
-import { HOUR } from "../../contracts/capital-stage.ts";
+import { HOUR } from "../../contracts/capitalStage.ts";
 import type { Game } from "../game.ts";
 import { first, one } from "../move.ts";
 import { DEALERS, UNIT, type Person } from "../stage.ts";

@@ -1,5 +1,5 @@
 import { id } from "ethers";
-import { HOUR } from "../../contracts/capital-stage.ts";
+import { HOUR } from "../../contracts/capitalStage.ts";
 import { MODEL } from "../../contracts/reports.ts";
 import { reasonOf } from "../refusal.ts";
 import { DAY, UNIT, type CoalitionStage } from "../stage.ts";

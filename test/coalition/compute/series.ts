@@ -1,6 +1,6 @@
 import { rightOf } from "../../../server/protocol/compute/rights.ts";
 import type { FloorStructOutput, SeriesTermsStructOutput } from "../../../types/compute/ComputeMarket.ts";
-import { HOUR } from "../../contracts/capital-stage.ts";
+import { HOUR } from "../../contracts/capitalStage.ts";
 import { keyOf, TIME } from "../chain/chain.ts";
 import { placeOf } from "../chain/contracts.ts";
 import type { Cell, Sheet } from "../chain/sheet.ts";

@@ -1,7 +1,7 @@
 import { MaxUint256, ZeroAddress } from "ethers";
 import type { Builder } from "../../../server/deploy/builder.ts";
 import { placeCompute } from "../../../server/deploy/compute.ts";
-import type { Signer } from "../../contracts/capital-values.ts";
+import type { Signer } from "../../contracts/capitalValues.ts";
 import { placeOf } from "../chain/contracts.ts";
 import type { System } from "../system.ts";
 

@@ -2,7 +2,7 @@ import { AbiCoder, concat, dataSlice, keccak256, ZeroHash } from "ethers";
 import { ZERO_BYTES32 } from "../../../server/protocol/bytes.ts";
 import { deviceLeafBytes, deviceLeafHash, leafHashes } from "../../../server/protocol/telemetry/leaf.ts";
 import { buildTree, proofOf, rootOf } from "../../../server/protocol/telemetry/tree.ts";
-import { DAY, HOUR } from "../../contracts/capital-stage.ts";
+import { DAY, HOUR } from "../../contracts/capitalStage.ts";
 import { demand } from "../demand.ts";
 import type { Game } from "../game.ts";
 import { refused } from "../refusal.ts";

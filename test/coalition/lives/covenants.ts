@@ -1,5 +1,5 @@
-import { DAY } from "../../contracts/capital-stage.ts";
-import { COUNTRY, COVERAGE, EARLY_AMORTISATION, ENFORCEMENT, LTV } from "../../contracts/facility-world.ts";
+import { DAY } from "../../contracts/capitalStage.ts";
+import { COUNTRY, COVERAGE, EARLY_AMORTISATION, ENFORCEMENT, LTV } from "../../contracts/facilityWorld.ts";
 import { refused } from "../refusal.ts";
 import { hold } from "../violation.ts";
 import { accepted, type Life } from "./life.ts";

@@ -4,7 +4,7 @@ import { payOff } from "../../../server/actions/workout/payoff.ts";
 import { contractsAt } from "../../../server/protocol/contracts.ts";
 import type { Addresses } from "../../../server/protocol/deployment.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
-import { ENFORCEMENT } from "../../contracts/facility-world.ts";
+import { ENFORCEMENT } from "../../contracts/facilityWorld.ts";
 import { placeOf } from "../chain/contracts.ts";
 import { refused } from "../refusal.ts";
 import { hold } from "../violation.ts";

@@ -1,4 +1,4 @@
-import { DAY, UNIT } from "../../contracts/capital-stage.ts";
+import { DAY, UNIT } from "../../contracts/capitalStage.ts";
 import { placeOf } from "../chain/contracts.ts";
 import { refused } from "../refusal.ts";
 import { hold, money } from "../violation.ts";

@@ -1,8 +1,8 @@
 import { switchedOn } from "../../../scripts/mutate/schemata.ts";
 import type { Deal } from "../../../server/model/dealFile.ts";
 import { OWNERSHIPS, type Ownership } from "../../../server/protocol/deal.ts";
-import { DAY, HOUR, UNIT } from "../../contracts/capital-stage.ts";
-import { CLOSED } from "../../contracts/facility-world.ts";
+import { DAY, HOUR, UNIT } from "../../contracts/capitalStage.ts";
+import { CLOSED } from "../../contracts/facilityWorld.ts";
 import { Random } from "../../differential/random.ts";
 import { demand } from "../demand.ts";
 import { attempt, Counts, linesOf, type Break } from "../history.ts";

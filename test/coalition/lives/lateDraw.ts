@@ -2,7 +2,7 @@ import { AbiCoder, type Provider, type TransactionRequest } from "ethers";
 import { keepFacility } from "../../../server/actions/due/duties.ts";
 import type { Caller } from "../../../server/actions/due/call.ts";
 import { contractsAt } from "../../../server/protocol/contracts.ts";
-import { DAY, HOUR } from "../../contracts/capital-stage.ts";
+import { DAY, HOUR } from "../../contracts/capitalStage.ts";
 import { ANYTHING } from "../chain/chain.ts";
 import { placeOf } from "../chain/contracts.ts";
 import { demand } from "../demand.ts";

@@ -1,4 +1,4 @@
-import { DAY, HOUR, UNIT } from "../../contracts/capital-stage.ts";
+import { DAY, HOUR, UNIT } from "../../contracts/capitalStage.ts";
 import { demand } from "../demand.ts";
 import { first } from "../move.ts";
 import { refused } from "../refusal.ts";

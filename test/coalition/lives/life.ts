@@ -1,4 +1,4 @@
-import { DAY } from "../../contracts/capital-stage.ts";
+import { DAY } from "../../contracts/capitalStage.ts";
 import { refused } from "../refusal.ts";
 import { sum } from "../worth.ts";
 import { Lot } from "./lot.ts";

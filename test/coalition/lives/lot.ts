@@ -1,6 +1,6 @@
 import { amountOf } from "../../../server/model/dealFile.ts";
 import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
-import { DAY, HOUR } from "../../contracts/capital-stage.ts";
+import { DAY, HOUR } from "../../contracts/capitalStage.ts";
 import { curvePart, partOf } from "../hardware.ts";
 import type { LifeStage, Raised } from "./stage.ts";
 

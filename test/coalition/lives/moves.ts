@@ -1,7 +1,7 @@
 import { id, MaxUint256 } from "ethers";
 import { later } from "../../../server/model/dealTerms.ts";
-import { DAY, HOUR, UNIT } from "../../contracts/capital-stage.ts";
-import { CLOSED, EARLY_AMORTISATION } from "../../contracts/facility-world.ts";
+import { DAY, HOUR, UNIT } from "../../contracts/capitalStage.ts";
+import { CLOSED, EARLY_AMORTISATION } from "../../contracts/facilityWorld.ts";
 import { seenNow } from "../../contracts/seen.ts";
 import { has, placeOf } from "../chain/contracts.ts";
 import { first, one, type Choice, type Words } from "../move.ts";

@@ -1,4 +1,4 @@
-import { UNIT } from "../../contracts/capital-stage.ts";
+import { UNIT } from "../../contracts/capitalStage.ts";
 import { placeOf } from "../chain/contracts.ts";
 import { demand } from "../demand.ts";
 import { refused } from "../refusal.ts";

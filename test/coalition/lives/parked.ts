@@ -1,7 +1,7 @@
 import { getCreateAddress, id } from "ethers";
 import { leaseTermsOf } from "../../../server/model/deal/leases.ts";
 import type { Deal } from "../../../server/model/dealFile.ts";
-import { DAY, UNIT } from "../../contracts/capital-stage.ts";
+import { DAY, UNIT } from "../../contracts/capitalStage.ts";
 import { MODEL } from "../../contracts/reports.ts";
 import { placeOf } from "../chain/contracts.ts";
 import { demand } from "../demand.ts";

@@ -1,6 +1,6 @@
 import { MaxUint256 } from "ethers";
 import { amountOf } from "../../../server/model/dealFile.ts";
-import { DAY, UNIT } from "../../contracts/capital-stage.ts";
+import { DAY, UNIT } from "../../contracts/capitalStage.ts";
 import { curvePart } from "../hardware.ts";
 import { hold, money } from "../violation.ts";
 import { most } from "../worth.ts";

@@ -1,6 +1,6 @@
 import { ZeroAddress } from "ethers";
 import { gasLimitOf, INDEX_SPARE_GAS } from "../../../server/protocol/gasLimit.ts";
-import { DAY } from "../../contracts/capital-stage.ts";
+import { DAY } from "../../contracts/capitalStage.ts";
 import { placeOf } from "../chain/contracts.ts";
 import { refused } from "../refusal.ts";
 import { hold, money } from "../violation.ts";

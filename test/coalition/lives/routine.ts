@@ -1,5 +1,5 @@
-import { DAY, HOUR } from "../../contracts/capital-stage.ts";
-import { CLOSED, ENFORCEMENT } from "../../contracts/facility-world.ts";
+import { DAY, HOUR } from "../../contracts/capitalStage.ts";
+import { CLOSED, ENFORCEMENT } from "../../contracts/facilityWorld.ts";
 import { placeOf } from "../chain/contracts.ts";
 import { refused } from "../refusal.ts";
 import { hold } from "../violation.ts";

@@ -1,5 +1,5 @@
-import type { MarketPlace } from "../../contracts/capital-places.ts";
-import { US } from "../../contracts/facility-world.ts";
+import type { MarketPlace } from "../../contracts/capitalPlaces.ts";
+import { US } from "../../contracts/facilityWorld.ts";
 import { flag, loansOf, sell } from "../actors/liquidator.ts";
 import type { Game } from "../game.ts";
 import { amount, amountOf, anyone, first, holder, kind, one } from "../move.ts";

@@ -1,4 +1,4 @@
-import { ENFORCEMENT, PERFORMING } from "../../contracts/facility-world.ts";
+import { ENFORCEMENT, PERFORMING } from "../../contracts/facilityWorld.ts";
 import { buyLot, putUp } from "../actors/bidder.ts";
 import { isDateDue } from "../actors/keeper.ts";
 import { pledgedLots } from "../appraising.ts";

@@ -1,4 +1,4 @@
-import { FUNDING } from "../../contracts/facility-world.ts";
+import { FUNDING } from "../../contracts/facilityWorld.ts";
 import { draw, roomOf, startPerforming } from "../actors/sponsor.ts";
 import type { Game } from "../game.ts";
 import { ALL_LOTS, OLD_LOT } from "../lots.ts";

@@ -1,4 +1,4 @@
-import { HOUR } from "../../contracts/capital-stage.ts";
+import { HOUR } from "../../contracts/capitalStage.ts";
 import { elapse } from "../actors/watching.ts";
 import { has } from "../chain/contracts.ts";
 import { hoursOf } from "../compute/gpus.ts";

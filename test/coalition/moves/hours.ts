@@ -1,4 +1,4 @@
-import { HOUR } from "../../contracts/capital-stage.ts";
+import { HOUR } from "../../contracts/capitalStage.ts";
 import { elapse } from "../actors/watching.ts";
 import { clear, refund, settleHours } from "../compute/keeper.ts";
 import type { Holding } from "../compute/ledger.ts";

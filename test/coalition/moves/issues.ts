@@ -1,7 +1,7 @@
 import { id, ZeroAddress, ZeroHash, type Result } from "ethers";
 import type { SeriesTermsStruct } from "../../../types/compute/ComputeMarket.ts";
-import { HOUR } from "../../contracts/capital-stage.ts";
-import { US } from "../../contracts/facility-world.ts";
+import { HOUR } from "../../contracts/capitalStage.ts";
+import { US } from "../../contracts/facilityWorld.ts";
 import { MODEL } from "../../contracts/reports.ts";
 import { placeOf } from "../chain/contracts.ts";
 import { hoursOf } from "../compute/gpus.ts";

@@ -1,7 +1,7 @@
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import type { Leases } from "../../../types/lease/Leases.ts";
-import { RENT } from "../../contracts/capital-stage.ts";
-import type { Terms } from "../../contracts/leases-stage.ts";
+import { RENT } from "../../contracts/capitalStage.ts";
+import type { Terms } from "../../contracts/leasesStage.ts";
 import { payAsTenant } from "../actors/keeper.ts";
 import type { Game } from "../game.ts";
 import { amount, amountOf, anyone, first, kind, lot, one } from "../move.ts";

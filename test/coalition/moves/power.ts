@@ -1,4 +1,4 @@
-import { HOUR } from "../../contracts/capital-stage.ts";
+import { HOUR } from "../../contracts/capitalStage.ts";
 import { GPU_COUNT, hoursOf } from "../compute/gpus.ts";
 import { settlePower } from "../compute/keeper.ts";
 import type { Call } from "../compute/ledger.ts";

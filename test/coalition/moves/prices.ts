@@ -1,4 +1,4 @@
-import { HOUR } from "../../contracts/capital-stage.ts";
+import { HOUR } from "../../contracts/capitalStage.ts";
 import { elapse } from "../actors/watching.ts";
 import { buy, marketOf, openAt, operatorOf, withSeries } from "../compute/offers.ts";
 import { hold } from "../compute/rules.ts";

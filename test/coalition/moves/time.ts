@@ -1,4 +1,4 @@
-import { HOUR } from "../../contracts/capital-stage.ts";
+import { HOUR } from "../../contracts/capitalStage.ts";
 import { distribute, fixIndex, keepDay, settle } from "../actors/keeper.ts";
 import { liquidate } from "../actors/liquidator.ts";
 import { elapse } from "../actors/watching.ts";

@@ -1,6 +1,6 @@
-import type { Signer } from "../../contracts/capital-values.ts";
+import type { Signer } from "../../contracts/capitalValues.ts";
 import type { IncomeVault } from "../../../types/vault/IncomeVault.ts";
-import { DISCOUNT_BPS } from "../../contracts/capital-vault.ts";
+import { DISCOUNT_BPS } from "../../contracts/capitalVault.ts";
 import { askBack, fulfil, requestsOf } from "../actors/redeemer.ts";
 import { hold } from "../compute/rules.ts";
 import { DUST, type Game } from "../game.ts";

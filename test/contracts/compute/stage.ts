@@ -6,9 +6,9 @@ import { openBook } from "../../../server/protocol/compute/book.ts";
 import { rightIdOf, rightOf } from "../../../server/protocol/compute/rights.ts";
 import { plainEvent } from "../../../server/protocol/plainEvent.ts";
 import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
-import { deployValuation, type Signer } from "../capital-values.ts";
-import { enforcementWorld, LOT_1 } from "../enforcement-world.ts";
-import { at, DAY, US, USD } from "../facility-world.ts";
+import { deployValuation, type Signer } from "../capitalValues.ts";
+import { enforcementWorld, LOT_1 } from "../enforcementWorld.ts";
+import { at, DAY, US, USD } from "../facilityWorld.ts";
 import { MODEL } from "../reports.ts";
 
 // The compute market and the power programmes over the real registry, leases, valuation and a funded facility. The tests set meters and index.

@@ -86,7 +86,7 @@ export const EXEMPT_INPUTS: Readonly<Record<string, readonly string[]>> = {
   "The user names whose keys to trust, and the case of --tokens changes what these keys have signed.": [
     "attest --jwks",
   ],
-  "Each file is checked against a hash or a key on the chain, as test/server/cli/evidence.ts and prove.ts show.": [
+  "Each file is checked against a hash or a key on the chain, as test/server/cli/evidence.test.ts and prove.ts show.": [
     "attest --files",
     "prove --files",
   ],

@@ -6,7 +6,7 @@ import { fixDay } from "../../../../world/quotes.ts";
 import { fund } from "../../../../world/seed.ts";
 import { contractsAt, send, sendAppraisal } from "../../../../server/protocol/contracts.ts";
 import { identityLines } from "../../../../server/protocol/telemetry/identityTree.ts";
-import { at, DAY, USD } from "../../../contracts/facility-world.ts";
+import { at, DAY, USD } from "../../../contracts/facilityWorld.ts";
 import { idle, later, Pen } from "../../../contracts/reports.ts";
 import { startLeased } from "../../../worlds/leased.ts";
 import { serveChain } from "../../compute/served.ts";

@@ -1,0 +1,181 @@
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect } from "chai";
+import { id } from "ethers";
+import { readDeployment } from "../../../server/cli/commandContext.ts";
+import { readState } from "../../../server/cli/deploy/state.ts";
+import { collateralRiskOf, defaultClassesOf } from "../../../server/deploy/facility.ts";
+import { dealTemplate } from "../../../server/model/deal/template.ts";
+import { parseDeal } from "../../../server/model/dealFile.ts";
+import { contractsAt, send } from "../../../server/protocol/contracts.ts";
+import { referenceDayOf } from "../../../server/protocol/financing/referenceDay.ts";
+import { DAY_SEC, YEAR_SEC } from "../../../server/protocol/seconds.ts";
+import { gpuModel } from "../../../world/catalogue.ts";
+import { signQuotes } from "../../../world/quotes.ts";
+import { shipped } from "../../contracts/dealFileWorld.ts";
+import { runHere } from "../../worlds/commands.ts";
+import { startDeployed } from "../../worlds/deployed.ts";
+
+// The contracts take any market, listing and curve. These tests hold what `rackbond facility` chooses by default.
+
+const TODAY_AT = Date.UTC(2026, 0, 1) / 1000;
+const MODEL = gpuModel("H200");
+
+describe("Findings: what a new facility exposes lenders and depositors to", function () {
+  this.timeout(300_000);
+  let world: Awaited<ReturnType<typeof startDeployed>>;
+  let snapshot: unknown;
+  const file = (name: string) => join(world.folder, name);
+  const contracts = () => contractsAt(world.deployment.addresses, world.cast.admin.connect(world.provider));
+
+  /** Creates a loan with a class A of 36 months, and a thin class B of so many. */
+  function attempt(termMonths: number, ...flags: string[]) {
+    const template = dealTemplate("2026-03-01");
+    const senior = template.classes[0]!;
+    const classes = [
+      { ...senior, principal: "5,600,000" },
+      { ...senior, name: "B", principal: "400,000", termMonths },
+    ];
+    writeFileSync(file("deal.json"), JSON.stringify({ ...template, ownership: "loan", classes, fees: [] }));
+    const { admin, sponsor } = world.cast;
+    const variables = {
+      RACKBOND_DEPLOYMENT: "deployment.json",
+      RACKBOND_RPC_URL: world.chain.url,
+      RACKBOND_GAS_KEY: `plain:${admin.privateKey}`,
+    };
+    const line = `facility --deal deal.json --sponsor ${sponsor.address} --vault-cap 1000 --state state.json --json`;
+    return runHere(world.folder, variables, [...line.split(" "), ...flags]);
+  }
+  async function create(termMonths: number, ...flags: string[]) {
+    const outcome = await attempt(termMonths, ...flags);
+    expect(outcome.code, outcome.said).to.equal(0);
+    return outcome;
+  }
+  /** Registers a lot, and returns the flag that lists it. */
+  async function listedLot() {
+    const { registry } = contracts();
+    await send(registry.addModel(MODEL.name, 700));
+    await send(registry.registerSite("0x5553", id("grid")));
+    await send(registry.registerLot(1, id(MODEL.name), 256, 10n ** 13n, TODAY_AT, id("boards")));
+    return ["--lots", "1"];
+  }
+  /** The indexes of the classes that have a market on the chain, and of those that the vault lists. */
+  async function exposed() {
+    const { markets, vault } = contracts();
+    const { classTokens } = readDeployment(file("deployment.json")).facilities[0]!;
+    const opened = await markets.queryFilter(markets.filters.CreateMarket());
+    const holdings = await Promise.all(classTokens.map((token) => vault.holdingOf(token)));
+    return {
+      markets: opened.map(({ args }) => classTokens.indexOf(args[1].collateralToken)),
+      vault: holdings.flatMap(({ isListed }, index) => (isListed ? [index] : [])),
+    };
+  }
+  async function fix(day: number, rateCents: number) {
+    const { computeIndex } = contracts();
+    for (const { address } of world.cast.publishers) await send(computeIndex.listPublisher(address, true));
+    const quoted = {
+      modelId: id(MODEL.name),
+      dayAt: TODAY_AT + day * DAY_SEC,
+      rateWad: BigInt(rateCents) * 10n ** 16n,
+    };
+    await send(computeIndex.fix(...(await signQuotes(computeIndex, world.cast.publishers, quoted))));
+  }
+
+  before(async () => {
+    world = await startDeployed();
+  });
+  beforeEach(async () => {
+    snapshot = await world.provider.send("evm_snapshot", []);
+  });
+  afterEach(async () => {
+    rmSync(file("state.json"), { force: true });
+    writeFileSync(file("deployment.json"), JSON.stringify(world.deployment));
+    await world.provider.send("evm_revert", [snapshot]);
+  });
+  after(() => world.stop());
+
+  it("is only the most senior class, and no thin one", async () => {
+    expect((await create(36, ...(await listedLot()))).said).to.contain("unless --add-classes names them: B.");
+    expect(await exposed()).to.deep.equal({ markets: [0], vault: [0] });
+  });
+
+  it("is no class if a junior matures first, because a gift would count for A and be paid to B", async () => {
+    expect((await create(18, ...(await listedLot()))).said).to.contain("matures before a senior");
+    expect(await exposed()).to.deep.equal({ markets: [], vault: [] });
+  });
+
+  it("is no class of a deal with rent by the hour, whose value rests on its hardware alone", () => {
+    const classesOf = (name: string) => defaultClassesOf(parseDeal(name, shipped(name)).content);
+    expect([classesOf("crusoe-2023"), classesOf("xai-2026")]).to.deep.equal([[], [0]]);
+  });
+
+  it("is no class of a facility without listed lots, where a sham lease would raise the price", async () => {
+    expect((await create(36)).said).to.contain("names them: A, B. This facility lists no lots");
+    expect(await exposed()).to.deep.equal({ markets: [], vault: [] });
+  });
+
+  it("is no class whose balloon exceeds the hardware's exit value at maturity, however that is written", () => {
+    const template = dealTemplate("2026-03-01");
+    const riskOf = (file: object) => collateralRiskOf(parseDeal("deal", file).content);
+    const riskWith = (terms: object, paymentFrequency = "monthly") =>
+      riskOf({ ...template, paymentFrequency, classes: [{ ...template.classes[0], ...terms }] });
+    expect(riskOf(shipped("xai-2026-balloon"))).to.contain("exceeds the hardware's exit value");
+    expect(riskWith({ amortisation: "Balloon" })).to.match(/balloon of 6,500,000 exceeds .* 2,393,150\./);
+    for (const frequency of ["monthly", "quarterly"]) {
+      expect(riskWith({ balloon: "2,450,000" }, frequency)).to.contain("balloon");
+      expect(riskWith({ balloon: "2,350,000" }, frequency)).to.equal(undefined);
+    }
+  });
+
+  it("includes the senior classes that a flag adds, and never the residual class", async () => {
+    expect((await attempt(36, "--add-classes", "Residual")).said).to.contain("no senior tranche of the deal");
+    expect((await create(36, "--add-classes", "B", ...(await listedLot()))).said).to.contain(
+      "more risk than usual with these tranches: B.",
+    );
+    expect(await exposed()).to.deep.equal({ markets: [0, 1], vault: [0, 1] });
+  });
+
+  it("stays all senior classes in a run that version 0.3.0 began", async () => {
+    await create(36);
+    const state = readState(file("state.json"))!;
+    const { choices: _, ...options } = state.options;
+    writeFileSync(file("state.json"), JSON.stringify({ ...state, options, isComplete: false }));
+    await create(36);
+    expect(await exposed()).to.deep.equal({ markets: [0, 1], vault: [0, 1] });
+  });
+
+  it("has a book value that follows a live index down", async () => {
+    const { registry, valuation } = contracts();
+    await fix(-3, 200);
+    expect((await create(36)).said).to.not.contain("follows no rent index");
+    await send(registry.registerSite("0x5553", id("grid")));
+    await send(registry.registerLot(1, id(MODEL.name), 8, 1_000_000n, TODAY_AT, id("boards")));
+    await fix(-2, 140);
+    await fix(-1, 100);
+    expect(Number(await valuation.bookAssets(1))).to.be.within(490_000, 510_000);
+    // A proposed curve must stay the same call while further days are fixed, but not once the publishers have stopped.
+    expect(await referenceDayOf(contracts(), MODEL.name, TODAY_AT)).to.equal(TODAY_AT - 3 * DAY_SEC);
+    expect(await referenceDayOf(contracts(), MODEL.name, TODAY_AT, TODAY_AT + 5 * DAY_SEC)).to.equal(0);
+  });
+
+  it("follows no index whose publishers have stopped, and says so", async () => {
+    await fix(-1, 200);
+    await world.provider.send("evm_mine", [TODAY_AT + 5 * DAY_SEC]);
+    expect((await create(36)).said).to.contain(`${MODEL.name} follows no rent index`);
+    const { referenceWad, residualBps } = await contracts().valuation.curve(id(MODEL.name));
+    expect([referenceWad, residualBps.length > 0]).to.deep.equal([0n, true]);
+  });
+
+  it("has the lending rates that the rules state", async () => {
+    await create(36, "--add-classes", "A");
+    const market = readDeployment(file("deployment.json")).facilities[0]!.markets[0]!;
+    const model = contracts().rateModel(market.irm);
+    const page = readFileSync(join(import.meta.dirname, "../../../docs/rules/capital.md"), "utf8").replace(/ +/g, " ");
+    const totals = { totalSupplyAssets: 100, totalSupplyShares: 0, totalBorrowShares: 0, lastUpdateAt: 0, feeWad: 0 };
+    for (const lent of [50, 80, 90, 100]) {
+      const rateWad = await model.borrowRate.staticCall(market, { ...totals, totalBorrowAssets: lent });
+      const paid = (Number(rateWad) * YEAR_SEC) / 1e16;
+      expect(page).to.contain(`| ${lent} % | ${paid.toFixed(2)} % | ${((paid * lent) / 100).toFixed(2)} % |`);
+    }
+  });
+});

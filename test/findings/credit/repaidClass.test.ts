@@ -1,0 +1,48 @@
+import { expect } from "chai";
+import { capitalFixture } from "../../contracts/capitalFixture.ts";
+import { A, DAY, UNIT } from "../../contracts/capitalStage.ts";
+
+// Once a class is repaid, lenders must get their money from the repayment of the borrower's collateral, even if the
+// borrower never acts. A repaid class once had no price, and without a price only the borrower could use that money.
+
+describe("Findings: a loan on a class that was repaid", () => {
+  it("is repaid out of its collateral's income by anyone, and the lenders can leave", async () => {
+    const w = await capitalFixture();
+    const { markets, senior, leases, valuation, deal1, alice, bob, erin, mallory, networkHelpers } = w;
+    const exit = { minPeriodCount: 0n, noticeSec: 0n, renewalPeriodCount: 0n, renewalRentBps: 0n };
+    for (const [lotId, purchaseAssets] of [
+      [1n, 750_000n * UNIT],
+      [2n, 500_000n * UNIT],
+    ] as const) {
+      await w.openLease(lotId, mallory, { exit: { ...exit, terminationFeeAssets: 0n, purchaseAssets } });
+    }
+    await networkHelpers.time.increase(2 * DAY);
+    for (const lotId of [1n, 2n]) await leases.connect(mallory).purchase(await leases.leaseOf(lotId));
+    await networkHelpers.time.increaseTo(await deal1.facility.nextPaymentAt());
+    await deal1.facility.distribute();
+    expect(await deal1.facility.outstandingAssets(A)).to.equal(0n);
+    for (let day = 0; day < 2; ++day) {
+      await networkHelpers.time.increase(DAY);
+      await w.fixYesterday(200);
+      await w.appraise();
+    }
+    expect((await valuation.classValue(deal1.facility, A)).exitAssets).to.equal(0n);
+
+    const earned = await markets.claimableIncome(senior.params, alice);
+    for (const call of [
+      () => markets.connect(bob).repayFromIncome(senior.params, alice),
+      () => markets.connect(bob).liquidate(senior.params, alice, 1, 0, "0x"),
+    ])
+      await call().catch(() => undefined);
+    const { supplyShares } = await markets.position(senior.id, erin);
+    const left = await markets
+      .connect(erin)
+      .withdraw(senior.params, 0, supplyShares, erin, erin)
+      .then(
+        () => true,
+        () => false,
+      );
+    const { borrowShares } = await markets.position(senior.id, alice);
+    expect([left, borrowShares], `Alice's collateral has earned ${earned}`).to.deep.equal([true, 0n]);
+  });
+});

@@ -1,0 +1,140 @@
+import { expect } from "chai";
+import { MaxUint256, ZeroAddress, id } from "ethers";
+
+import { termsOf } from "../../../server/model/offers.ts";
+import { signOrder, type Order } from "../../../server/protocol/order.ts";
+import { domainOf } from "../../../server/protocol/typed.ts";
+import { TEMPLATE, withWorld, type CommandWorld } from "../facility/commandWorld.ts";
+
+// An order's maker names both of its tokens, so `invest fill` stops at a price that it cannot compare with a value.
+// Alice holds tranche A, and Bob, who holds the equity, hands her the file.
+
+describe("Findings: invest fill, of an order in another token", function () {
+  this.timeout(900_000);
+  let w: CommandWorld;
+  let deal: Awaited<ReturnType<CommandWorld["raise"]>>;
+  let [dollar, senior, equity] = ["", "", ""];
+  withWorld(async (world) => {
+    w = world;
+    deal = await w.raise(TEMPLATE, [1n]);
+    await deal.perform();
+    await w.months([1n], 0, 1);
+    [dollar, senior, equity] = [w.addresses.asset, deal.classTokens[0]!, deal.classTokens[1]!];
+    await deal.tokens[1]!.connect(w.bob).approve(w.addresses.exchange, MaxUint256);
+  });
+
+  async function fill(terms: Pick<Order, "isSell" | "shareToken" | "shares" | "asset" | "assets">, more = "") {
+    const rest = { maxAccruedAssets: 0n, maxFeeBps: 100n, expiresAt: 2n ** 40n, nonce: 0n, salt: id("salt") };
+    const order = { maker: w.bob.address, taker: ZeroAddress, ...terms, ...rest };
+    const exchange = await w.ethers.getContractAt("ShareExchange", w.addresses.exchange);
+    const signature = await signOrder(w.bob, domainOf(await exchange.eip712Domain()), order);
+    w.write("order.json", JSON.stringify({ order: termsOf(order), signature }));
+    return await w.run(w.alice, `invest fill --order order.json${more}`);
+  }
+
+  it("holds: refuses ten shares for 6,500,000 dollars", async () => {
+    const terms = { shareToken: equity, shares: 10n * w.unit, asset: dollar, assets: 6_500_000n * w.unit };
+    expect((await fill({ ...terms, isSell: true }, " --shares 10")).text).to.contain("Invest_FarPrice");
+  });
+
+  it("refuses ten shares for all of the taker's tranche A", async () => {
+    const terms = { shareToken: equity, shares: 10n * w.unit, asset: senior, assets: 6_500_000n * w.unit };
+    await fill({ ...terms, isSell: true }, " --shares 10");
+    expect(deal.whole(await deal.tokens[0]!.balanceOf(w.alice))).to.equal(6_500_000);
+  });
+
+  it("refuses a bid that names the dollar as its share, and pays one share for 5,000,000 of them", async () => {
+    const had = await deal.cashOf(w.alice);
+    await fill({ isSell: false, shareToken: dollar, shares: 5_000_000n * w.unit, asset: equity, assets: w.unit });
+    expect(had - (await deal.cashOf(w.alice))).to.equal(0);
+  });
+
+  it("approves no token that the deployment does not know", async () => {
+    const other = await w.ethers.deployContract("MockCoin", [8]);
+    await other.mint(w.alice, 10n ** 10n);
+    const terms = { shareToken: equity, shares: 10n * w.unit, asset: other.target as string, assets: 10n ** 10n };
+    await fill({ ...terms, isSell: true }, " --shares 10");
+    expect(await other.balanceOf(w.alice)).to.equal(10n ** 10n);
+  });
+
+  it("says which token it cannot value, and goes on with --accept-price", async () => {
+    const swap = { isSell: true, shareToken: equity, shares: 10n * w.unit, asset: senior, assets: 20n * w.unit };
+    const { text } = await fill(swap);
+    for (const part of ["would pay 2.0000", `(${senior}) has no listed`, "--accept-price", "Invest_FarPrice"])
+      expect(text).to.contain(part);
+    expect((await fill(swap, " --accept-price")).code).to.equal(0);
+  });
+
+  it("refuses an ask that offers a dollar as its share, for the taker's tranche A", async () => {
+    await w.asset.connect(w.bob).approve(w.addresses.exchange, MaxUint256);
+    const { text } = await fill({
+      isSell: true,
+      shareToken: dollar,
+      shares: w.unit,
+      asset: senior,
+      assets: 10n ** 12n,
+    });
+    expect(text).to.contain("neither a tranche nor a vault").and.to.contain("Invest_FarPrice");
+  });
+
+  it("refuses a bid that pays for tranche A in other shares", async () => {
+    const { text } = await fill({
+      isSell: false,
+      shareToken: senior,
+      shares: 10n ** 12n,
+      asset: equity,
+      assets: w.unit,
+    });
+    expect(text).to.contain("Invest_FarPrice");
+  });
+
+  describe("for vault shares", () => {
+    const order = (side: string, price: string, more = "") =>
+      `invest order --vault USD --side ${side} --shares 100 --price-per-share ${price}${more}`;
+    const vaultOf = () => w.ethers.getContractAt("IncomeVault", w.addresses.vault);
+    beforeEach(async () => {
+      const vault = await vaultOf();
+      await w.gate.listHolder(vault, true);
+      if (await vault.isPaused()) await vault.resume();
+      await w.done(w.alice, "invest deposit --amount 1000");
+    });
+
+    for (const side of ["sell", "buy"])
+      it(`makes, fills and cancels an order to ${side}`, async () => {
+        const [maker, taker] = side === "sell" ? [w.alice, w.bob] : [w.bob, w.alice];
+        const had = await deal.cashOf(w.bob);
+        await w.done(maker, order(side, "1.05"));
+        expect((await w.done(taker, "invest fill --order order.json --shares 20")).text).to.contain("1.0500");
+        expect(await (await vaultOf()).balanceOf(w.bob)).to.equal(20n * w.unit * 10n ** 6n);
+        expect(had - (await deal.cashOf(w.bob))).to.equal(21);
+        expect((await w.run(taker, "invest fill --order order.json --shares 81")).text).to.contain("up to 80");
+        await w.done(maker, "invest cancel --order order.json");
+        expect((await w.run(taker, "invest fill --order order.json")).text).to.contain("Invest_NotFillable");
+      });
+
+    it("stops a maker and a taker at a far price", async () => {
+      expect((await w.run(w.alice, order("sell", "0.5"))).text).to.contain("get 0.5000 for a share");
+      await w.done(w.bob, order("buy", "0.5"));
+      expect((await w.run(w.alice, "invest fill --order order.json")).text).to.contain("Invest_FarPrice");
+    });
+
+    it("takes a fee limit up to the exchange's", async () => {
+      expect((await w.done(w.alice, order("sell", "1", " --max-fee 0.75"))).text).to.contain("0.75%");
+      expect((await w.run(w.alice, order("sell", "1", " --max-fee 1.01"))).text).to.contain("the present fee");
+    });
+
+    it("values them in yen", async () => {
+      const terms = {
+        isSell: true,
+        shareToken: w.addresses.vault,
+        shares: w.unit * 10n ** 6n,
+        asset: w.yen.target as string,
+      };
+      await w.done(w.bob, "invest deposit --amount 1");
+      await (await vaultOf()).connect(w.bob).approve(w.addresses.exchange, MaxUint256);
+      expect((await fill({ ...terms, assets: 170n * 10n ** 18n })).text).to.contain("Invest_FarPrice");
+      const { code, text } = await fill({ ...terms, assets: 151n * 10n ** 18n });
+      expect([code, text.includes("151.0000")], text).to.deep.equal([0, true]);
+    });
+  });
+});

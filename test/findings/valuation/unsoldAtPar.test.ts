@@ -1,0 +1,59 @@
+import { expect } from "chai";
+import { capitalFixture } from "../../contracts/capitalFixture.ts";
+import { A, DAY, UNIT } from "../../contracts/capitalStage.ts";
+
+// A class is worth what enforcement would really pay it, and who redeems bears a loss that is known. A lot that anyone
+// could buy for 40 % of its cost, and nobody did, once counted with 80 %. The class in default was above par: the first
+// to leave the vault was paid whole, and a holder borrowed more than its shares would ever bring.
+
+const may = (call: Promise<unknown>) => call.catch(() => undefined);
+
+/** The second facility has missed its interest. Its only lot has been on offer at its floor, 250,000, for a day. */
+async function unsold() {
+  const w = await capitalFixture();
+  const { facility } = w.deal2;
+  const { time } = w.networkHelpers;
+  await time.increaseTo(await facility.nextPaymentAt());
+  await facility.distribute();
+  await time.increase(6 * DAY);
+  await facility.declareInterestDefault(A);
+  await facility.startAuction(3);
+  await time.increase(8 * DAY);
+  await w.fixYesterday(200);
+  await w.appraise();
+  expect(await facility.auctionPriceAssets(3)).to.equal(250_000n * UNIT);
+  const sell = async () => {
+    await facility.connect(w.dave).buy(3, 250_000n * UNIT);
+    await w.valuation.appraise(facility, []);
+  };
+  return { ...w, sell };
+}
+
+describe("Findings: a lot that finds no buyer at half of its value", () => {
+  it("lets nobody leave the vault ahead of that loss", async () => {
+    const w = await unsold();
+    const { vault, bob, carol } = w;
+    await vault.connect(carol).requestRedeem(((await vault.balanceOf(carol)) * 95n) / 100n, carol, carol);
+    await w.networkHelpers.time.increase(3_600);
+    await may(vault.fulfil());
+    await w.sell();
+    const kept = await vault.convertToAssets((await vault.balanceOf(carol)) + (await vault.pendingShares()));
+    const bobs = await vault.convertToAssets(await vault.balanceOf(bob));
+    const carols = (await vault.maxWithdraw(carol)) + kept;
+    expect(carols, "Carol's and Bob's equal deposits").to.be.closeTo(bobs, 1_000n * UNIT);
+  });
+
+  it("carries no new loan above what the sale leaves for the shares", async () => {
+    const w = await unsold();
+    const { markets, places, alice, valuation, deal2 } = w;
+    const place = places[2]!;
+    const shares = 200_000n * UNIT;
+    await markets.connect(alice).supplyCollateral(place.params, shares, alice, "0x");
+    const had = await w.asset.balanceOf(alice);
+    await may(markets.connect(alice).borrow(place.params, 160_000n * UNIT, 0, alice, alice));
+    const lent = (await w.asset.balanceOf(alice)) - had;
+    await w.sell();
+    const { entryAssets } = await valuation.classValue(deal2.facility, A);
+    expect(lent, "lent on half of the class").to.be.at.most(entryAssets / 2n);
+  });
+});

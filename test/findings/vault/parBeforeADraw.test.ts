@@ -1,0 +1,102 @@
+import { expect } from "chai";
+import { ZeroAddress } from "ethers";
+import { capitalFixture } from "../../contracts/capitalFixture.ts";
+import { raised } from "../../contracts/capitalRaise.ts";
+import { B, R, UNIT } from "../../contracts/capitalStage.ts";
+
+async function fallen() {
+  const w = await capitalFixture();
+  for (const { tokens } of w.deals) {
+    const shares = 50_000n * UNIT;
+    const { order, signature } = await w.order(w.bob, tokens[0]!, { isSell: false, shares, assets: shares });
+    await w.vault.sell(order, signature, shares, 0);
+  }
+  const deal = await raised(w, [1_250_000n]);
+  for (const cents of [172, 148, 128, 110, 100]) await w.reprice(cents);
+  await deal.facility.startFunding();
+  await w.valuation.appraise(deal.facility, []);
+  return { ...w, ...deal };
+}
+
+describe("Findings: escrow counted at par, although the sponsor could turn it into lots that were worth half", () => {
+  it("lends nothing on a class until the draws are over", async () => {
+    const w = await capitalFixture();
+    const { facility, draw } = await raised(w, [1_250_000n]);
+    const source = await w.ethers.deployContract("ClassPrice", [w.valuation, facility, B, ZeroAddress]);
+    await expect(source.price()).to.be.revertedWithCustomError(source, "ClassPrice_NotDrawn");
+    await facility.startFunding();
+    await draw(4, 1n);
+    await w.valuation.appraise(facility, [4]);
+    await expect(source.price()).to.be.revertedWithCustomError(source, "ClassPrice_NotDrawn");
+    await facility.connect(w.sponsor).startPerforming();
+    expect(await source.price()).to.be.above(0n);
+  });
+
+  it("lends nothing during the draws of a facility whose terms list nothing", async () => {
+    const w = await capitalFixture();
+    const { facility } = await raised(w, []);
+    const source = await w.ethers.deployContract("ClassPrice", [w.valuation, facility, B, ZeroAddress]);
+    await facility.startFunding();
+    await expect(source.price()).to.be.revertedWithCustomError(source, "ClassPrice_NotDrawn");
+  });
+
+  it("limits the draw to the fallen book value, so that the vault's shares keep their value", async () => {
+    const w = await fallen();
+    const { vault, facility, bob, carol } = w;
+    await vault.connect(carol).requestRedeem(await vault.balanceOf(carol), carol, carol);
+    await w.refresh();
+    await expect(vault.fulfil()).to.be.revertedWithCustomError(vault, "Vault_NotDrawn");
+    const parAssets = await vault.convertToAssets(await vault.balanceOf(bob));
+    await expect(w.draw(4, 625_000n)).to.be.revertedWithCustomError(facility, "Facility_OverAdvance");
+    await w.draw(4, 623_000n);
+    await w.valuation.appraise(facility, [4]);
+    expect(await vault.convertToAssets(await vault.balanceOf(bob))).to.be.closeTo(parAssets, 1_000n * UNIT);
+  });
+
+  it("holds subscribers to a lot that had fallen before they read the list", async () => {
+    const w = await capitalFixture();
+    for (const cents of [172, 148]) await w.reprice(cents);
+    const { facility, draw } = await raised(w, [1_250_000n]);
+    expect(await facility.listedBookBps(4)).to.be.within(7_000n, 7_400n);
+    await facility.startFunding();
+    await w.reprice(134);
+    await draw(4, 999_999n);
+    await w.reprice(133);
+    await expect(facility.connect(w.sponsor).draw(4, 1)).to.be.revertedWithCustomError(
+      facility,
+      "Facility_OverAdvance",
+    );
+  });
+
+  it("counts no surplus for the residual class that a draw can take back", async () => {
+    const w = await capitalFixture();
+    const { facility, draw } = await raised(w, [1_250_000n]);
+    const exitAssets = async () => {
+      await w.valuation.appraise(facility, [4]);
+      return (await w.valuation.classValue(facility, R)).exitAssets;
+    };
+    await facility.startFunding();
+    await draw(4, 1n);
+    await w.asset.mint(facility, 500_000n * UNIT);
+    await facility.sync();
+    expect(await exitAssets()).to.equal(200_000n * UNIT);
+    await facility.connect(w.sponsor).draw(4, 400_000n * UNIT);
+    expect(await exitAssets()).to.equal(200_000n * UNIT);
+    await w.asset.mint(facility, 600_000n * UNIT);
+    await facility.sync();
+    expect(await exitAssets()).to.be.closeTo(300_000n * UNIT, UNIT);
+  });
+
+  it("appraises a failed raise of which one lot with a debt was released", async () => {
+    const w = await capitalFixture();
+    const { facility, draw } = await raised(w, [400_000n, 400_000n, 450_000n]);
+    await facility.startFunding();
+    for (const lotId of [4, 5]) await draw(lotId, 100_000n);
+    const leaseId = await w.openLease(4n, w.mallory, { payee: await facility.getAddress() });
+    await w.refresh(34 * 24);
+    await w.leases.settle(leaseId, 0);
+    await facility.connect(w.sponsor).cancel();
+    await facility.release(4);
+    await expect(w.valuation.appraise(facility, [5])).to.emit(w.valuation, "Appraised");
+  });
+});

@@ -1,0 +1,54 @@
+import { expect } from "chai";
+import { ZeroAddress } from "ethers";
+import type { ActionContext, LateStep } from "../../../server/actions/action.ts";
+import { amountsAt, orderPlan } from "../../../server/actions/trading/orders.ts";
+import { signedDigest } from "../../../server/protocol/order.ts";
+import type { SignedOrder } from "../../../server/schemas/exchange.ts";
+import { USD } from "../../contracts/facilityWorld.ts";
+import { ANY_FACTORY, CURRENT_LEASES, networkHelpers, stage } from "../../contracts/exchangeWorld.ts";
+
+// Checks what an account signs for an order against the contracts. Requests to the API are only recorded.
+
+describe("an order that is placed", () => {
+  it("is bound to the principal repaid at its preview if it buys, and unbound if it sells", async () => {
+    const s = await networkHelpers.loadFixture(stage);
+    await s.pay(100_000n * USD);
+    const repaidRay = await s.senior.principalPerShareRay();
+    expect(repaidRay > 0n).to.equal(true);
+    const [token, asset, exchange] = [s.selling.shareToken, s.selling.asset, await s.exchange.getAddress()];
+    const handedIn: SignedOrder[] = [];
+    const api = {
+      request: (_method: string, _path: string, body: SignedOrder) => Promise.resolve(handedIn.push(body)),
+    };
+    for (const [isSell, signer] of [
+      [false, s.carol],
+      [true, s.alice],
+    ] as const) {
+      const context = {
+        account: signer.address,
+        provider: s.ethers.provider,
+        deployment: { addresses: { exchange, vault: ZeroAddress } },
+        contracts: {
+          exchange: s.exchange,
+          leases: CURRENT_LEASES,
+          facilities: ANY_FACTORY,
+          classToken: (at: string) => s.senior.attach(at),
+          facility: () => s.facility,
+          valuation: {
+            classValue: () => Promise.resolve({ computedAt: 0n, exitAssets: 0n, entryAssets: 0n }),
+            appraisal: () => Promise.resolve({ entryAssets: 0n }),
+          },
+        },
+        api,
+      } as unknown as ActionContext;
+      const placement = { shareToken: token, asset, ...amountsAt(USD, 10n ** 18n, isSell, false), dayCount: 1n };
+      const { steps, warnings = [] } = await orderPlan(context, placement);
+      expect(warnings.some(({ en }) => en.includes("ends when the tranche repays principal"))).to.equal(!isSell);
+      await (steps.at(-1) as LateStep).run(signer, []);
+      const { order, signature } = handedIn.at(-1)!;
+      const signed = signedDigest(s.domain, order as never, signature);
+      expect(signed.maxPaidRay).to.equal(isSell ? undefined : repaidRay + (await s.senior.interestPerShareRay()));
+      expect(await s.exchange.statusOf(order, signature, s.ethers.ZeroAddress)).to.deep.equal([0n, USD]);
+    }
+  });
+});
