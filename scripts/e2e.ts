@@ -2,7 +2,7 @@
 // Each file has its own process and system. A file that is named alone shows each of its tests.
 // --data FOLDER starts from a folder that `npm start -- --once --months 1 --demo --data FOLDER` made, which saves some
 // minutes; --screens keeps a screenshot of each page under .data/screens.
-import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, globSync, mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
@@ -15,7 +15,7 @@ const LIMIT_MS = 60 * 60_000;
 /** Each has a chain, a database and a browser of its own, which take about 2 GiB together. */
 const MAX_PROCESS_COUNT = 4;
 /** These start first, so that none is still running when the others have ended. */
-const LONGEST_FILES = ["pages", "operatorLoan", "compute", "operator"].map((name) => `test/e2e/${name}.ts`);
+const LONGEST_FILES = ["pages", "operatorLoan", "compute", "operator"].map((name) => `test/e2e/${name}.test.ts`);
 const CHROMIUM = "/usr/bin/chromium";
 
 const { values, positionals } = parseArgs({
@@ -27,8 +27,7 @@ if (!existsSync(chromium)) {
   console.error(`${chromium} was not found: run apt-get install chromium, or set CHROMIUM to the path of another one`);
   process.exit(2);
 }
-const hasTests = (file: string) => /^describe\(/m.test(readFileSync(join(ROOT, file), "utf8"));
-const all = new Set([...LONGEST_FILES, ...globSync("test/e2e/*.ts", { cwd: ROOT }).filter(hasTests).sort()]);
+const all = new Set([...LONGEST_FILES, ...globSync("test/e2e/*.test.ts", { cwd: ROOT }).sort()]);
 const files = positionals.length > 0 ? positionals : [...all];
 const worlds = mkdtempSync(join(tmpdir(), "rackbond-tests-"));
 process.once("exit", () => rmSync(worlds, { recursive: true, force: true }));

@@ -15,7 +15,7 @@ export async function gasRows(log: (line: string) => void): Promise<Row[]> {
 }
 
 async function pathRows(): Promise<Row[]> {
-  const { failed, isLate } = await runTests("mocha", [`${SNAPSHOT}.ts`], { shown: process.stderr });
+  const { failed, isLate } = await runTests("mocha", [`${SNAPSHOT}.test.ts`], { shown: process.stderr });
   if (isLate === true) throw new Error("measuring the gas took too long; run it again with less load on this machine");
   if (failed > 0)
     throw new Error(`${SNAPSHOT}.json does not match the code; run npm run snapshots to see the differences`);

@@ -115,9 +115,8 @@ export function testsOf(copy: string): TestFile[] {
     if (!known.has(path)) known.set(path, readFileSync(join(copy, path), "utf8"));
     return known.get(path)!;
   };
-  return globSync("test/{contracts,findings}/**/*.ts", { cwd: copy })
+  return globSync("test/{contracts,findings}/**/*.test.ts", { cwd: copy })
     .sort()
-    .filter((file) => /\bdescribe\(/.test(fileContent(file)))
     .map((file) => ({ file, texts: [...graphOf(file)].map(fileContent) }))
     .filter(({ texts }) => texts.some((text) => isNamed.test(text)))
     .filter(({ texts }) => texts.some((text) => text.includes("network.create(")));

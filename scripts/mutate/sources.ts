@@ -1,5 +1,5 @@
 // Plants faults in TypeScript files of a copy of the project. They are judged by the workers that judge the contracts.
-import { globSync, mkdirSync, readFileSync } from "node:fs";
+import { globSync, mkdirSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { startDatabaseServer } from "../../test/worlds/database.ts";
 import type { Progress } from "../../world/progress.ts";
@@ -62,8 +62,7 @@ export async function mutateSources(run: SourceRun): Promise<boolean> {
 function testsAt(root: string, paths: string[]): TestFile[] {
   const files = paths.flatMap((given) => {
     const path = relative(root, resolve(root, given));
-    const found = globSync(path.endsWith(".ts") ? path : `${path}/**/*.ts`, { cwd: root })
-      .filter((file) => /^\s*describe\(/m.test(readFileSync(join(root, file), "utf8")))
+    const found = globSync(path.endsWith(".ts") ? path : `${path}/**/*.test.ts`, { cwd: root })
       .sort();
     if (found.length === 0 || !path.startsWith("test"))
       throw new Error(`There is no test at ${given}. Name a file or a folder in test.`);

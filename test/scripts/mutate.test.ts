@@ -43,7 +43,7 @@ contract Till {
     }
 }
 `,
-  "test/contracts/till/fees.ts": `
+  "test/contracts/till/fees.test.ts": `
     import { expect } from "chai";
     import { network } from "hardhat";
     describe("Till", () => {
@@ -158,9 +158,9 @@ describe("mutate", () => {
 
   it("names a test that fails by itself, and does not count what it notices", async () => {
     put("test/mutation/accepted.json", "[]");
-    put("test/contracts/till/most.ts", DEPENDENT_TESTS);
+    put("test/contracts/till/most.test.ts", DEPENDENT_TESTS);
     const { said, survivors } = await mutate();
-    expect(said).to.contain("judges nothing: test/contracts/till/most.ts: Till takes 1,000: Cannot read properties");
+    expect(said).to.contain("judges nothing: test/contracts/till/most.test.ts: Till takes 1,000: Cannot read properties");
     expect(survivors.map(({ change }) => change)).to.have.members([BOUNDARY, CONSTANT]);
   });
 
@@ -173,7 +173,7 @@ describe("mutate", () => {
     expect(await survivors()).to.have.members([BOUNDARY, CONSTANT]);
     const firstAt = builtAt();
 
-    change("test/contracts/till/fees.ts", "(100)).to.equal(33)", "(1000)).to.equal(333)");
+    change("test/contracts/till/fees.test.ts", "(100)).to.equal(33)", "(1000)).to.equal(333)");
     expect(await survivors()).to.deep.equal([CONSTANT]);
     expect(builtAt()).to.equal(firstAt);
 
@@ -188,11 +188,11 @@ describe("mutate", () => {
       });
     beforeEach(() => {
       put("fees.ts", FEES);
-      put("test/fees.ts", FEE_TESTS);
+      put("test/fees.test.ts", FEE_TESTS);
     });
 
     it("names the only survivor, beside a wrong constant and endless loops, and leaves the file alone", () => {
-      const { status, stdout, stderr } = run("fees.ts", "--tests", "test/fees.ts", "--json");
+      const { status, stdout, stderr } = run("fees.ts", "--tests", "test/fees.test.ts", "--json");
       const { planted, survivors } = JSON.parse(stdout) as { planted: number; survivors: Fault[] };
       expect(planted).to.be.above(9);
       expect(survivors.map(({ line, change }) => [line, change])).to.deep.equal([
@@ -203,7 +203,7 @@ describe("mutate", () => {
     });
 
     it("keeps to the lines and the size of a sample, and passes if all its faults are noticed", () => {
-      const { status, stdout } = run("fees.ts:4-6", "--tests", "test/fees.ts", "--sample", "2");
+      const { status, stdout } = run("fees.ts:4-6", "--tests", "test/fees.test.ts", "--sample", "2");
       expect(stdout).to.contain("2 of 2 faults were planted, and 0 survived");
       expect(status).to.equal(0);
       expect(run("fees.ts:1", "--list").stdout).to.match(/^fees.ts:1 .*\n +10 \* 100 → 10 \/ 100\n$/);

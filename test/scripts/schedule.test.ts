@@ -15,7 +15,7 @@ describe("the queue of tests", () => {
   it("names only paths that exist", () => expect(ALONE_PATHS.filter((path) => !existsSync(path))).to.deep.equal([]));
 
   it("groups files by folder and name, and keeps apart those that run alone", () => {
-    const jobs = (...names: string[]) => names.map((name) => `test/job/${name}.ts`);
+    const jobs = (...names: string[]) => names.map((name) => `test/job/${name}.test.ts`);
     expect(groupsOf([...jobs("e", "d", "chaos", "b", "a"), "b/1", "a/2", "a/1"])).to.deep.equal([
       ["a/1", "a/2"],
       ["b/1"],
