@@ -1,5 +1,5 @@
 import { createContext, use, useMemo, type ReactNode } from "react";
-import { useAnswer } from "./api/api.tsx";
+import { useApiQuery } from "./api/api.tsx";
 import { amountText, sentenceText, signsOf, withDollarsAs, type Signs } from "./format.ts";
 import { useLanguage } from "./language.tsx";
 
@@ -9,7 +9,7 @@ const SignsContext = createContext(NO_SIGNS);
 
 /** Provides the signs of the listed currencies. Until they are known, amounts have their token's symbol. */
 export function SignsProvider({ children }: { children: ReactNode }) {
-  const currencies = useAnswer("/v1/currencies").data?.items;
+  const currencies = useApiQuery("/v1/currencies").data?.items;
   const signs = useMemo(() => (currencies === undefined ? NO_SIGNS : signsOf(currencies)), [currencies]);
   return <SignsContext value={signs}>{children}</SignsContext>;
 }
@@ -34,7 +34,7 @@ export function useSentence(spoken?: "en"): (text: string) => string {
 /** The same for a sentence about a deal file. Its dollars get their token's symbol, if only one is listed. */
 export function useDealSentence(spoken?: "en"): (text: string) => string {
   const sentence = useSentence(spoken);
-  const tokens = useAnswer("/v1/currencies").data?.items.filter(({ code }) => code === "USD");
+  const tokens = useApiQuery("/v1/currencies").data?.items.filter(({ code }) => code === "USD");
   return (text) => sentence(withDollarsAs(text, tokens?.length === 1 ? tokens[0]!.assetSymbol : "USD"));
 }
 

@@ -1,5 +1,5 @@
 import { Failure, messageOf } from "../base/failure.ts";
-import { ask, type OutboundAnswer } from "../base/outbound.ts";
+import { sendOutbound, type OutboundAnswer } from "../base/outbound.ts";
 import { retryAfterOf } from "../base/retryAfter.ts";
 import { SPREAD_HEADER } from "../base/hourPace.ts";
 import { printable } from "../protocol/printable.ts";
@@ -54,7 +54,7 @@ export async function post(base: URL, readings: readonly SignedReadingJson[], op
   const [type, body] = bodyOf(readings, options);
   let answer: OutboundAnswer;
   try {
-    answer = await ask(url, {
+    answer = await sendOutbound(url, {
       method: "POST",
       headers: { "content-type": type },
       body,
@@ -75,7 +75,7 @@ export async function sealingRefusal(
   { timeoutMs, isPrivateAllowed }: Pick<PostOptions, "timeoutMs" | "isPrivateAllowed">,
 ): Promise<string | undefined> {
   const url = new URL("v1/sealing", base);
-  const answer = await ask(url, { timeoutMs, isPrivateAllowed, limitBytes: ANSWER_LIMIT_BYTES });
+  const answer = await sendOutbound(url, { timeoutMs, isPrivateAllowed, limitBytes: ANSWER_LIMIT_BYTES });
   if (answer.status === 404) return "its version does not know sealed readings";
   const { isAccepted, reason } = jsonOf(answer);
   if (answer.status !== 200 || typeof isAccepted !== "boolean")
@@ -154,7 +154,7 @@ export async function timingNow(
   { timeoutMs, isPrivateAllowed, nowMs }: { timeoutMs: number; isPrivateAllowed: boolean; nowMs: () => number },
 ): Promise<Timing> {
   try {
-    return timingOf(await ask(url, { timeoutMs, limitBytes: ANSWER_LIMIT_BYTES, isPrivateAllowed }), nowMs());
+    return timingOf(await sendOutbound(url, { timeoutMs, limitBytes: ANSWER_LIMIT_BYTES, isPrivateAllowed }), nowMs());
   } catch {
     return {}; // the next message to this oracle reports the error
   }

@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { replaceFileSync } from "../base/disk.ts";
 import { Failure, messageOf } from "../base/failure.ts";
 import { NVIDIA_ROOT, evidencesIn, verifyGpus } from "../attestation/gpuEvidence.ts";
-import { ask, outboundUrl } from "../base/outbound.ts";
+import { sendOutbound, outboundUrl } from "../base/outbound.ts";
 import { evidenceHash, evidenceNonce, evidenceText, type SignedEvidence } from "../audit/nodeEvidence.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { recentBlock } from "./evidenceBlock.ts";
@@ -137,7 +137,7 @@ export async function collectEvidence(
     blockNumber,
     blockHash: hash,
     blockAt,
-  } = await recentBlock(place.oracles, (oracle, path) => ask(placeAt(oracle, path), bounds));
+  } = await recentBlock(place.oracles, (oracle, path) => sendOutbound(placeAt(oracle, path), bounds));
   const blockHash = hash as Hex;
   const nonce = evidenceNonce(place.domain, { lotId, nodeId, blockHash });
   const json = await outputOf(command, nonce, signal);
@@ -180,7 +180,7 @@ async function outputOf(command: string, nonce: string, signal: AbortSignal | un
 }
 
 async function handOver({ node, isPrivateAllowed }: EvidencePlace, oracle: string, signed: SignedEvidence) {
-  const { status, body } = await ask(placeAt(oracle, `v1/nodes/${node.nodeId}/evidence`), {
+  const { status, body } = await sendOutbound(placeAt(oracle, `v1/nodes/${node.nodeId}/evidence`), {
     method: "PUT",
     headers: { "content-type": "application/json" },
     body: JSON.stringify(signed),

@@ -3,7 +3,7 @@ import { Compile } from "typebox/compile";
 
 import { explainCertificate } from "../base/certificates.ts";
 import { Failure, messageOf } from "../base/failure.ts";
-import { ask, outboundUrl } from "../base/outbound.ts";
+import { sendOutbound, outboundUrl } from "../base/outbound.ts";
 import { printable } from "../protocol/printable.ts";
 import type { ExporterAccess } from "./source.ts";
 
@@ -93,7 +93,7 @@ export function openQuery({ url, authorization, authorities, tenant }: Prometheu
   return async function run(query, when): Promise<Row[]> {
     const sent = whole;
     const times = Object.fromEntries(Object.entries(when).map(([name, sec]) => [name, String(sec)]));
-    const { status, body } = await ask(
+    const { status, body } = await sendOutbound(
       new URL(`${place}/api/v1/${"step" in when ? "query_range" : "query"}${base.search}`),
       {
         method: "POST",

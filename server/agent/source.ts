@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 
 import { Failure, codeOf, messageOf } from "../base/failure.ts";
-import { ask, outboundUrl } from "../base/outbound.ts";
+import { sendOutbound, outboundUrl } from "../base/outbound.ts";
 import { printable } from "../protocol/printable.ts";
 
 // Where the agent reads the metrics of a host's GPUs: exporters, or the program nvidia-smi.
@@ -51,7 +51,7 @@ export function openSource(place: string, timeoutMs: number, access: ExporterAcc
         ...(authorization === undefined ? {} : { headers: { authorization: authorization() } }),
         ...(authorities === undefined ? {} : { tls: { ca: authorities() } }),
       };
-      const { status, body } = await ask(url, options);
+      const { status, body } = await sendOutbound(url, options);
       if (status === 401 || status === 403)
         throw new Failure(
           "Scrape_Refused",

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { printable } from "../protocol/printable.ts";
 import { BEHIND_HEADER, MIN_BLOCK_HEADER, untilRead } from "../protocol/serverLag.ts";
 import { codeOf, Failure } from "./failure.ts";
-import { ask, outboundUrl, type Outbound, type OutboundAnswer } from "./outbound.ts";
+import { sendOutbound, outboundUrl, type Outbound, type OutboundAnswer } from "./outbound.ts";
 import { askPatiently, isRefusedAsBehind } from "./retryAfter.ts";
 import type { Problem } from "../schemas/api.ts";
 import type { Challenge, Session } from "../schemas/session.ts";
@@ -67,7 +67,7 @@ const MAX_PAGE_COUNT = 500;
 /** `what` names the flag or setting that has the address. `cookie` continues an earlier session. */
 export function apiAt(address: string, limits = LIMITS, what = "--api", cookie?: string): ApiClient {
   const base = outboundUrl(address.endsWith("/") ? address : `${address}/`, what);
-  const send = limits.isSingleTry === true ? ask : askPatiently;
+  const send = limits.isSingleTry === true ? sendOutbound : askPatiently;
 
   const jsonIn = ({ body, status }: OutboundAnswer): object => {
     try {

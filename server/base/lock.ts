@@ -28,7 +28,7 @@ export function processMark(pid: number): string | undefined {
       return undefined;
     }
   }
-  return exists(pid) ? `${pid}@${ask("ps", ["-o", "lstart=", "-p", String(pid)])}` : undefined;
+  return exists(pid) ? `${pid}@${readProgramOutput("ps", ["-o", "lstart=", "-p", String(pid)])}` : undefined;
 }
 
 /** Whether a process with this id exists, even as a zombie. */
@@ -69,7 +69,7 @@ export function takeLock(file: string, { code, what, remedy }: Locked): () => vo
 }
 
 /** The output of a program; empty if the program cannot be run. */
-export function ask(command: string, args: string[]): string {
+export function readProgramOutput(command: string, args: string[]): string {
   try {
     return execFileSync(command, args, { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }).trim();
   } catch {

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { ask, type Outbound, type OutboundAnswer } from "./outbound.ts";
+import { sendOutbound, type Outbound, type OutboundAnswer } from "./outbound.ts";
 
 const LONGEST_WAIT_MS = 3_600_000;
 /** A command outwaits the API's limits per minute, but not those per hour or day. */
@@ -34,12 +34,12 @@ export async function askPatiently(
   outbound: Outbound,
   stillBusy = new Set<string>(),
 ): Promise<OutboundAnswer> {
-  let answer = await ask(url, outbound);
+  let answer = await sendOutbound(url, outbound);
   const waitMs = retryAfterOf(answer) ?? Infinity;
   if (isRepeatable(answer, outbound) && waitMs <= SHORT_WAIT_MS && !stillBusy.has(url.origin)) {
     await waitForServer(url, waitMs);
     stillBusy.add(url.origin);
-    answer = await ask(url, outbound);
+    answer = await sendOutbound(url, outbound);
   }
   if (!isRepeatable(answer, outbound)) stillBusy.delete(url.origin);
   return answer;

@@ -2,7 +2,7 @@ import { computeAddress, getAddress, isAddress } from "ethers";
 import pRetry from "p-retry";
 
 import { Failure } from "../base/failure.ts";
-import { ask, outboundUrl, type Outbound, type OutboundAnswer } from "../base/outbound.ts";
+import { sendOutbound, outboundUrl, type Outbound, type OutboundAnswer } from "../base/outbound.ts";
 import { hexOf, type Hex } from "../protocol/bytes.ts";
 import { keccak256 } from "../protocol/keccak.ts";
 import { SECP256K1_ORDER, compactOf, parseEcdsa } from "./external.ts";
@@ -53,7 +53,7 @@ export async function web3signer({ place, options }: KeyUri, patience = PATIENCE
     const headers: Record<string, string> = { ...more.headers };
     if (tokenFile !== undefined) headers.authorization = `Bearer ${readSecret(tokenFile, "the token file")}`;
     const once = async () => {
-      const answer = await ask(url, { ...outbound, ...more, headers });
+      const answer = await sendOutbound(url, { ...outbound, ...more, headers });
       if (answer.status !== 200) throw new Unanswered(what, answer);
       return answer.body.toString("utf8");
     };

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 
 import { codeOf } from "../base/failure.ts";
-import { ask, processMark } from "../base/lock.ts";
+import { readProgramOutput, processMark } from "../base/lock.ts";
 import { until } from "../base/until.ts";
 
 // Ends processes that outlived the program that started them. Ids are used again, so each is known by its `processMark`.
@@ -28,8 +28,8 @@ export async function endOrphan(mark: string, command: RegExp): Promise<void> {
 
 /** A process's command; on Windows only its program. Empty if there is no such process. */
 export function commandLineOf(pid: number): string {
-  if (process.platform === "win32") return ask("tasklist", ["/NH", "/FI", `PID eq ${pid}`]);
-  if (process.platform !== "linux") return ask("ps", ["-ww", "-o", "command=", "-p", String(pid)]);
+  if (process.platform === "win32") return readProgramOutput("tasklist", ["/NH", "/FI", `PID eq ${pid}`]);
+  if (process.platform !== "linux") return readProgramOutput("ps", ["-ww", "-o", "command=", "-p", String(pid)]);
   try {
     return readFileSync(`/proc/${pid}/cmdline`, "utf8").replaceAll("\0", " ");
   } catch {

@@ -33,7 +33,7 @@ export interface Pledges {
 export type Backing = ReturnType<typeof backingOf>;
 export type BackingLot = Backing["lots"][number];
 export type LeaseAhead = ReturnType<typeof leasesAhead>[number];
-export type CoverPoint = ReturnType<typeof coverOf>[number];
+export type CoverPoint = ReturnType<typeof compareDebtWithSale>[number];
 
 /** The sum of amounts, unless one of them is not known. */
 export function knownSum(amounts: readonly (bigint | null)[]): bigint | null {
@@ -141,7 +141,7 @@ function wayOut({ exit, purchase, endAt, ...rent }: ReturnType<typeof committedR
 }
 
 /** For how long the lease with the most rent is committed, and the part of all rent that is committed as long. */
-export function commitmentOf(leases: readonly LeaseAhead[], cover: readonly CoverPoint[]) {
+export function findCommittedTerm(leases: readonly LeaseAhead[], cover: readonly CoverPoint[]) {
   const monthly = (of: readonly LeaseAhead[]) => knownSum(of.map(({ monthlyAssets }) => monthlyAssets));
   const [largest] = leases;
   const untilAt = largest?.committedUntilAt ?? null;
@@ -168,7 +168,7 @@ export function sumThrough({ classIndex }: Pick<FacilityClass, "classIndex">, am
 }
 
 /** The debt down to a tranche beside what a forced sale would bring, from today until that debt is repaid. */
-export function coverOf(outcomes: EquityOutcomes | undefined, of: FacilityClass) {
+export function compareDebtWithSale(outcomes: EquityOutcomes | undefined, of: FacilityClass) {
   const points = (outcomes?.course ?? []).map((point) => {
     const debtAssets = sumThrough(of, point.classOwedAssets);
     const saleAssets = BigInt(point.saleAssets) + BigInt(point.reserveAssets);

@@ -6,7 +6,7 @@ import {
   cashAssets,
   dayOf,
   isPurchase,
-  moneyOf,
+  sumReceipts,
   paymentAt,
   residualOf,
   seniorOwedAssets,
@@ -42,7 +42,7 @@ export interface Surroundings {
 
 /** All cash: the facility's own, and what waits for it in the leases. */
 export function allCashAssets(facility: Facility, { waiting = [], heldAssets = 0n }: Surroundings): bigint {
-  return cashAssets(facility) + moneyOf(waiting) + heldAssets;
+  return cashAssets(facility) + sumReceipts(waiting) + heldAssets;
 }
 
 /**
@@ -110,8 +110,8 @@ function balanceOf(facility: Facility, nowAt: bigint, around: Surroundings): big
 
 function cashCollateral({ terms, reserveAssets, receipts }: Facility, around: Surroundings): bigint {
   const { waiting = [], heldAssets = 0n } = around;
-  const foundAssets = terms.ownership === undefined ? 0n : moneyOf(receipts, "found");
-  return reserveAssets + foundAssets + moneyOf(receipts, "price") + moneyOf(waiting, "price") + heldAssets;
+  const foundAssets = terms.ownership === undefined ? 0n : sumReceipts(receipts, "found");
+  return reserveAssets + foundAssets + sumReceipts(receipts, "price") + sumReceipts(waiting, "price") + heldAssets;
 }
 
 function debtOf(facility: Facility, nowAt: bigint): bigint {

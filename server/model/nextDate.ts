@@ -2,7 +2,7 @@ import { max, min, sum } from "../protocol/bigints.ts";
 import { dscrBpsOf } from "../protocol/cover.ts";
 import { BPS } from "../protocol/units.ts";
 import type { DateForecast } from "../schemas/servicing.ts";
-import { cloneFacility, dayOf, moneyOf, paymentAt, principalAssets, type Facility } from "./facility.ts";
+import { cloneFacility, dayOf, sumReceipts, paymentAt, principalAssets, type Facility } from "./facility.ts";
 import { openDate } from "./payment.ts";
 import { amountOf, replay, type FacilityEvent, type MoneyRules } from "./replay.ts";
 import { isAccelerated } from "./steps.ts";
@@ -42,8 +42,11 @@ export function forecastDate(
   book("Collected", { rentAssets, assets: rentAssets + waiting.priceAssets + waiting.foundAssets });
   book("PrincipalBooked", { foundAssets: waiting.foundAssets });
   const aside = {
-    rentAssets: min(later.rentAssets, moneyOf(facility.receipts, "rent") - invoicedRentAssets - estimatedRentAssets),
-    saleAssets: min(later.priceAssets + bookedLater("LotSold", "priceAssets"), moneyOf(facility.receipts, "price")),
+    rentAssets: min(
+      later.rentAssets,
+      sumReceipts(facility.receipts, "rent") - invoicedRentAssets - estimatedRentAssets,
+    ),
+    saleAssets: min(later.priceAssets + bookedLater("LotSold", "priceAssets"), sumReceipts(facility.receipts, "price")),
     foundAssets: bookedLater("PrincipalBooked", "foundAssets") + (isLater(nowAt) ? waiting.foundAssets : 0n),
   };
   book("SetAside", { ...aside, collectionsAssets: sum(Object.values(aside)) });

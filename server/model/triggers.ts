@@ -5,7 +5,7 @@ import {
   dayOf,
   isPurchase,
   isRunning,
-  moneyOf,
+  sumReceipts,
   paymentAt,
   periodOf,
   residualOf,
@@ -218,7 +218,7 @@ function areLotsIdle(facility: Facility, nowAt: bigint, around: Surroundings): b
   const books = [...facility.lots].map(([lotId, { isBought }]) =>
     isBought ? 0n : bookValueOf(facility, lotId, around),
   );
-  return moneyOf(recent, "rent") * IDLE_PARTS < sum(books);
+  return sumReceipts(recent, "rent") * IDLE_PARTS < sum(books);
 }
 
 /** Whether all cash, whatever its day, pays what a step is owed, after what the list pays and keeps above that step. */
@@ -228,7 +228,7 @@ function isCovered(facility: Facility, own: Step, owedAssets: bigint, around: Su
   // Schedules count as of the last date, the reserve as of the next one.
   const basis = basisOf(facility, nextIndex, paymentAt(facility, nextIndex), nextIndex - 1);
   const dues = duesOf(facility, basis);
-  const listAssets = moneyOf([...receipts, ...waiting], "rent") + stalledAssets + reserveAssets + trappedAssets;
+  const listAssets = sumReceipts([...receipts, ...waiting], "rent") + stalledAssets + reserveAssets + trappedAssets;
   const { paidAssets, keptAssets } = runList(facility, dues, listAssets, basis);
   const place = dues.steps.findIndex(
     ({ kind, subjectIndex }) => kind === own.kind && subjectIndex === own.subjectIndex,

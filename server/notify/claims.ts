@@ -2,7 +2,7 @@ import type { Contracts } from "../protocol/contracts.ts";
 import { printable } from "../protocol/printable.ts";
 import type { Facility } from "../schemas/api.ts";
 import { runText, type Notice } from "./notice.ts";
-import { moneyOf, nameOf } from "./wording.ts";
+import { createAmountFormatter, nameOf } from "./wording.ts";
 
 // Money that waits until its owner takes it. Nobody can claim for a multisig, so it has to be told.
 
@@ -55,7 +55,7 @@ export async function claimNotices(contracts: Contracts, claimant: Claimant): Pr
     const token = contracts.classToken(asset);
     // A stranger can make this account the payee of a lease in a token that does not answer.
     const sum = await Promise.all([token.decimals(), token.symbol()]).then(
-      ([decimalCount, symbol]) => moneyOf(Number(decimalCount), symbol)(assets),
+      ([decimalCount, symbol]) => createAmountFormatter(Number(decimalCount), symbol)(assets),
       () => `${assets} base units of ${asset}`,
     );
     const text = `${from} has ${sum} ready for you, which is not sent by itself. ${runText(command)}`;

@@ -13,7 +13,7 @@ import { incomeNotices, liquidationNotice, riskNotices, type LoanPlace } from ".
 import type { Notice } from "./notice.ts";
 import { unlessOlder } from "./olderServer.ts";
 import { priceOutlookOf, type Chain } from "./priceFalls.ts";
-import { moneyOf } from "./wording.ts";
+import { createAmountFormatter } from "./wording.ts";
 
 // An account's loans in the lending markets. The API does not say whose a position is, so the chain is asked.
 
@@ -38,7 +38,7 @@ export function loanWatch(api: Api) {
     const notices = await inTurn(markets, async ({ market, facility }) => {
       const { id, symbol, params } = market;
       if (params.loanToken !== facility.asset) return [];
-      const money = moneyOf(facility.assetDecimalCount, facility.assetSymbol);
+      const money = createAmountFormatter(facility.assetDecimalCount, facility.assetSymbol);
       const place = { id, symbol, money, decimalCount: facility.assetDecimalCount };
       const found = await positionNotices(api, chain, account, { market, facility, place, nowAt });
       const { items } = await api.request<{ items: Liquidation[] }>("GET", `v1/markets/${id}/liquidations?limit=200`);

@@ -1,4 +1,4 @@
-import { ask } from "../base/outbound.ts";
+import { sendOutbound } from "../base/outbound.ts";
 import { utcText } from "../protocol/calendar.ts";
 import { counted } from "../protocol/plural.ts";
 import { HOUR_SEC } from "../protocol/seconds.ts";
@@ -9,7 +9,7 @@ const UNCHECKED_SEC = 6 * HOUR_SEC;
 
 /** What an oracle's metrics say about its archive. The conditions are those of docs/monitoring/alerts.yml. */
 export async function archiveNotices(oracle: URL, nowAt = Date.now() / 1000): Promise<Notice[]> {
-  const { status, body } = await ask(new URL("metrics", oracle), LIMITS);
+  const { status, body } = await sendOutbound(new URL("metrics", oracle), LIMITS);
   if (status !== 200) throw new Error(`its /metrics answered with status ${status}; name an address that serves them`);
   const figure = (name: string) => Number(new RegExp(`^rackbond_archive_${name} (\\d+)$`, "m").exec(String(body))?.[1]);
   const checkedAt = figure("checked_time_seconds");

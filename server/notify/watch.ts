@@ -4,7 +4,7 @@ import { atMost } from "../chain/atMost.ts";
 import { inTurn } from "../chain/events.ts";
 import { connectFirst } from "../chain/provider.ts";
 import { codeOf, messageOf } from "../base/failure.ts";
-import { ask } from "../base/outbound.ts";
+import { sendOutbound } from "../base/outbound.ts";
 import type { Facility, LotDetail, LotMeterRecord, Summary } from "../schemas/api.ts";
 import type { EnergyMonth } from "../schemas/energy.ts";
 import type { NextPayment } from "../schemas/facilities.ts";
@@ -38,7 +38,7 @@ import {
   holderNotices,
   leaseNotices,
   lostTimeNotices,
-  moneyOf,
+  createAmountFormatter,
   paymentNotices,
   prepaidNotices,
   redemptionNotice,
@@ -109,7 +109,7 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
       facility.lotIds.length === 0 ? [] : await api.list<T>(`v1/facilities/${facility.address}/${list}`, "after");
     const auctions = await ofLots<LotAuction>("auctions");
     const lotValues = facility.hasWorkout ? await ofLots<LotValue>("lot-values") : [];
-    const money = moneyOf(facility.assetDecimalCount, facility.assetSymbol);
+    const money = createAmountFormatter(facility.assetDecimalCount, facility.assetSymbol);
     const notices = holderNotices({ facility, auctions, lotValues }, nowAt, money);
     if (facility.lotIds.length === 0) return notices;
     const energy = await get<EnergyMonth>(`v1/facilities/${facility.address}/energy`);
@@ -145,7 +145,7 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
     const invoices = await api.list<Invoice>(`v1/leases/${leaseId}/invoices`, "after", newest);
     const { items } = await get<{ items: Currency[] }>("v1/currencies").catch(unlessOlder({ items: [] }));
     const unit = [...items, ...facilities].find((one) => one.asset === asset);
-    const money = moneyOf(unit?.assetDecimalCount ?? 0, unit?.assetSymbol ?? `base units of ${asset}`);
+    const money = createAmountFormatter(unit?.assetDecimalCount ?? 0, unit?.assetSymbol ?? `base units of ${asset}`);
     const code = items.find((one) => one.asset === asset)?.code;
     const owed = (assets: bigint | string) => money(shownDebt(assets, unit?.assetDecimalCount ?? 0, code));
     return [...notices, ...invoices.flatMap((invoice) => prepaidNotices(invoice, nowAt, owed))];
@@ -158,7 +158,10 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
     });
     const summary = await get<Summary>("v1/summary");
     const all = await api.list<Facility>("v1/facilities", "after");
-    const money = moneyOf(summary.assetDecimalCount, all.find(({ asset }) => asset === summary.asset)?.assetSymbol);
+    const money = createAmountFormatter(
+      summary.assetDecimalCount,
+      all.find(({ asset }) => asset === summary.asset)?.assetSymbol,
+    );
     const notices: Notice[] = [];
     const lots = (await ownLots()).filter(({ isRetired }) => !isRetired);
     for (const alert of await own<Alert>("v1/alerts", "operator")) notices.push(alertNotice(alert, money));
@@ -228,7 +231,11 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
         if (assets === 0n) continue;
         const token = contracts.classToken(place.asset);
         notices.push(
-          redemptionNotice(assets, moneyOf(Number(await token.decimals()), await token.symbol()), place.code),
+          redemptionNotice(
+            assets,
+            createAmountFormatter(Number(await token.decimals()), await token.symbol()),
+            place.code,
+          ),
         );
       }
       return notices;
@@ -276,7 +283,7 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
     await atMost(AGENTS_AT_ONCE, agents, async (url) => {
       let subject: Notice["subject"] = "NodeMissing";
       const find = async () => {
-        const { status, body } = await ask(new URL("/healthz", url), AGENT_LIMITS);
+        const { status, body } = await sendOutbound(new URL("/healthz", url), AGENT_LIMITS);
         if (status === 200) return [];
         if (status !== 503) throw new Error(`it answered with status ${status}; is this an agent's address?`);
         subject = "ExporterFrozen";

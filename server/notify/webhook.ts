@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { Webhook } from "standardwebhooks";
 
 import { Failure, messageOf } from "../base/failure.ts";
-import { ask, outboundUrl } from "../base/outbound.ts";
+import { sendOutbound, outboundUrl } from "../base/outbound.ts";
 import { printable } from "../protocol/printable.ts";
 import { cut } from "./notice.ts";
 import { MessageRefused, type Channel } from "./outbox.ts";
@@ -58,7 +58,7 @@ export function webhookRecipient(address: string, secret: string | undefined, op
         "webhook-signature": signer.sign(message.id, sent, body),
       };
       const headers = { "content-type": "application/json", ...signature };
-      const answer = await ask(url, { ...LIMITS, method: "POST", headers, body }).catch((error: unknown) => {
+      const answer = await sendOutbound(url, { ...LIMITS, method: "POST", headers, body }).catch((error: unknown) => {
         throw new Failure("Notify_NoAnswer", messageOf(error).replace(`${url.origin}${url.pathname}: `, ""));
       });
       if (answer.status >= 200 && answer.status <= 299) return;

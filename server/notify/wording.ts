@@ -257,7 +257,7 @@ export function suspensionNotice(untilAt: bigint, code: string): Notice {
   return { id: `suspension${query}`, subject: "VaultSuspended", severity: "warning", text, page: `vault${query}` };
 }
 
-export function moneyOf(decimalCount: number, symbol = "dollars"): Money {
+export function createAmountFormatter(decimalCount: number, symbol = "dollars"): Money {
   return (assets) => `${decimalText(BigInt(assets), decimalCount).replace(/\.00$/, "")} ${printable(symbol)}`;
 }
 

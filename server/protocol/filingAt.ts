@@ -3,7 +3,7 @@ import { ZERO_BYTES32, type Hex } from "./bytes.ts";
 import { answerOr } from "./contracts.ts";
 import { MissingHistory, firstBlockSince, scanEvents } from "./history.ts";
 import { Refusal } from "./refusal.ts";
-import { commitmentOf, metersOfWords, type Filing } from "./telemetry/report.ts";
+import { hashFiling, metersOfWords, type Filing } from "./telemetry/report.ts";
 import { epochEndAt } from "./units.ts";
 
 // Finds the filing of an epoch in the chain's events. The contract stores only a hash of it. An epoch is filed soon after
@@ -41,7 +41,7 @@ export async function filingAt(telemetry: Telemetry, epoch: bigint, slackCount =
       ...skips.map(({ args: { skipHash, submittedAt } }) => ({ reportHash: skipHash as Hex, submittedAt, meters })),
     ];
   };
-  for await (const filing of scanEvents([first, head], read)) if (commitmentOf(filing) === commitment) return filing;
+  for await (const filing of scanEvents([first, head], read)) if (hashFiling(filing) === commitment) return filing;
   throw new MissingHistory(`it does not give the event that filed epoch ${epoch}`);
 }
 

@@ -1,7 +1,7 @@
 import type { Static, TSchema } from "typebox";
 
 import { Failure } from "../base/failure.ts";
-import { ask, outboundUrl } from "../base/outbound.ts";
+import { sendOutbound, outboundUrl } from "../base/outbound.ts";
 import { MAX_CARD_LIST_BYTES } from "../protocol/oracleCards.ts";
 import { knownPartOf } from "../schemas/status.ts";
 
@@ -25,7 +25,11 @@ export function serverAt(address: string, what: string, isPrivateAllowed: boolea
 
   const json = async (path: string): Promise<unknown> => {
     const url = new URL(path.slice(1), base);
-    const { status, body } = await ask(url, { timeoutMs: TIMEOUT_MS, limitBytes: LIMIT_BYTES, isPrivateAllowed });
+    const { status, body } = await sendOutbound(url, {
+      timeoutMs: TIMEOUT_MS,
+      limitBytes: LIMIT_BYTES,
+      isPrivateAllowed,
+    });
     if (status === 404) return undefined;
     const given = parsed(body);
     if (status === 200 && given !== undefined) return given;

@@ -1,7 +1,7 @@
 import { readFileSync, readlinkSync, realpathSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../base/failure.ts";
-import { ask, processMark } from "../base/lock.ts";
+import { readProgramOutput, processMark } from "../base/lock.ts";
 
 // Finds and ends PostgreSQL servers among the machine's processes.
 
@@ -16,8 +16,9 @@ export function isPostgresOf(pid: number, folder: string): boolean {
       return false;
     }
   }
-  if (process.platform === "win32") return ask("tasklist", ["/NH", "/FI", `PID eq ${pid}`]).includes("postgres.exe");
-  const command = ask("ps", ["-o", "command=", "-p", String(pid)]);
+  if (process.platform === "win32")
+    return readProgramOutput("tasklist", ["/NH", "/FI", `PID eq ${pid}`]).includes("postgres.exe");
+  const command = readProgramOutput("ps", ["-o", "command=", "-p", String(pid)]);
   return command.includes("postgres") && command.includes(folder);
 }
 

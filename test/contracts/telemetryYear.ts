@@ -1,6 +1,6 @@
 import { AbiCoder, keccak256 } from "ethers";
 import { network } from "hardhat";
-import { commitmentOf } from "../../server/protocol/telemetry/report.ts";
+import { hashFiling } from "../../server/protocol/telemetry/report.ts";
 import { Pen, START_AT, START_EPOCH, deployTelemetry, hashOf, idle, later, pack } from "./reports.ts";
 
 // Telemetry whose counters are as large as after a year. Gas figures need this, because non-zero bytes cost more.
@@ -20,7 +20,7 @@ export async function yearOld(faulty: number, lots: number, gpuCount = LOT_GPUS,
   for (let slot = 0; ; ++slot) {
     const place = keccak256(coder.encode(["uint256", "uint256"], [START_EPOCH - 1n, slot]));
     if ((await networkHelpers.getStorageAt(await world.telemetry.getAddress(), place)) !== stored) continue;
-    await networkHelpers.setStorageAt(await world.telemetry.getAddress(), place, commitmentOf(pen.prior));
+    await networkHelpers.setStorageAt(await world.telemetry.getAddress(), place, hashFiling(pen.prior));
     break;
   }
   return { ...world, pen, readings };

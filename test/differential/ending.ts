@@ -214,7 +214,7 @@ export function appraiseRedemption(player: FacilityPlayer, both: Both, mostAsset
   const { random, nowAt } = player;
   const { facility, waiting } = both;
   const [hardware, letAssets] = [random.part(mostAssets), random.part(mostAssets)];
-  const capital = facility.reserveAssets + model.principalAssets(facility) + model.moneyOf(waiting, "price");
+  const capital = facility.reserveAssets + model.principalAssets(facility) + model.sumReceipts(waiting, "price");
   setValue(player, both, letAssets + capital, hardware);
   const isOwn = isWithSponsor(model.residualOf(facility));
   return enforcement.redemptionPrice(facility, nowAt, hardware, letAssets, capital, isOwn);

@@ -47,7 +47,7 @@ function ledgerOf({ facility, address, calls }: Watched): Value[] {
     shows("reserveAssets", () => facility.reserveAssets),
     shows("trappedAssets", () => facility.trappedAssets),
     shows("cashAssets", () => facility.escrowAssets + model.cashAssets(facility)),
-    shows("periodRentAssets", () => model.moneyOf(facility.receipts, "rent")),
+    shows("periodRentAssets", () => model.sumReceipts(facility.receipts, "rent")),
     shows("principalAssets", () => model.principalAssets(facility)),
     shows("deficiencyAssets", () => facility.deficiencyAssets),
     shows("recourseAssets", () => facility.recourses.reduce((sum, { assets }) => sum + assets, 0n)),

@@ -4,7 +4,7 @@ import { mock } from "node:test";
 
 import { expect } from "chai";
 
-import { ask, isLoopback, isPrivate, outboundUrl, type Outbound } from "../../server/base/outbound.ts";
+import { sendOutbound, isLoopback, isPrivate, outboundUrl, type Outbound } from "../../server/base/outbound.ts";
 import { scaledMs } from "../../server/base/timeLimit.ts";
 import { failureOf } from "./keys/bench.ts";
 
@@ -42,12 +42,15 @@ describe("outbound requests", () => {
     answer = (_, response) => response.end("fine");
   });
 
-  const get = (url: string, bounds = BOUNDS) => ask(outboundUrl(url, "it"), bounds);
+  const get = (url: string, bounds = BOUNDS) => sendOutbound(outboundUrl(url, "it"), bounds);
   const own = () => `http://127.0.0.1:${port}/`;
 
   it("give status, headers and body, whatever the status", async () => {
     answer = (request, response) => response.writeHead(418, { "x-a": request.headers["x-b"] ?? "" }).end("short");
-    const { status, headers, body } = await ask(outboundUrl(own(), "it"), { ...BOUNDS, headers: { "x-b": "1" } });
+    const { status, headers, body } = await sendOutbound(outboundUrl(own(), "it"), {
+      ...BOUNDS,
+      headers: { "x-b": "1" },
+    });
     expect([status, headers["x-a"], body.toString()]).to.deep.equal([418, "1", "short"]);
   });
 
@@ -55,10 +58,10 @@ describe("outbound requests", () => {
     const allowed = { ...BOUNDS, isPrivateHttpAllowed: true };
     const url = `http://0.0.0.0:${port}/`; // a private address that leads to this machine
     expect(() => outboundUrl(url, "it")).to.throw("does not use https");
-    expect((await ask(outboundUrl(url, "it", true), allowed)).status).to.equal(200);
-    expect((await failureOf(() => ask(new URL(url), BOUNDS))).code).to.equal("Url_NotSecure");
+    expect((await sendOutbound(outboundUrl(url, "it", true), allowed)).status).to.equal(200);
+    expect((await failureOf(() => sendOutbound(new URL(url), BOUNDS))).code).to.equal("Url_NotSecure");
     const elsewhere = outboundUrl("http://8.8.8.8/", "it", true);
-    expect((await failureOf(() => ask(elsewhere, allowed))).code).to.equal("Url_NotSecure");
+    expect((await failureOf(() => sendOutbound(elsewhere, allowed))).code).to.equal("Url_NotSecure");
   });
 
   describe("to an address of a stranger", () => {

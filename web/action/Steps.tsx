@@ -1,6 +1,6 @@
 import { Badge, Loader } from "@mantine/core";
 import type { ReactNode } from "react";
-import { useAnswer } from "../api/api.tsx";
+import { useApiQuery } from "../api/api.tsx";
 import { AddressText } from "../components/AddressText.tsx";
 import { Glyph } from "../components/Glyph.tsx";
 import { InEnglish } from "../components/InEnglish.tsx";
@@ -76,7 +76,7 @@ export function Steps({ stage }: { stage: Extract<Stage, { of: unknown }> }) {
 
 function Confirmed({ hash }: { hash: string }) {
   const words = useWords(dialogWords);
-  const explorerUrl = useAnswer("/v1/chain").data?.explorerUrl;
+  const explorerUrl = useApiQuery("/v1/chain").data?.explorerUrl;
   return (
     <>
       {words.isConfirmed}{" "}

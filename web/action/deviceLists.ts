@@ -1,5 +1,5 @@
 import type { BoardsOf } from "../../server/actions/action.ts";
-import { ApiProblem, ask, askFile } from "../api/api.tsx";
+import { ApiProblem, fetchAnswer, askFile } from "../api/api.tsx";
 import { patiently } from "../wallet/relayedRead.ts";
 
 const NO_ANCHOR = `0x${"0".repeat(64)}`;
@@ -9,7 +9,7 @@ export function deviceLists(): BoardsOf {
   let lacking: Promise<readonly string[]> | undefined;
   return async (root) => {
     // Any search tells which lists the server lacks, so the browser need not ask for those in vain.
-    lacking ??= ask("/v1/search/identity/:anchor", { params: { anchor: NO_ANCHOR } }).then(
+    lacking ??= fetchAnswer("/v1/search/identity/:anchor", { params: { anchor: NO_ANCHOR } }).then(
       ({ unknownRoots }) => unknownRoots,
       () => [],
     );

@@ -1,12 +1,12 @@
 import type { PortalApi } from "../../server/actions/action.ts";
-import { readAt, sharedAnswer, tell } from "../api/api.tsx";
+import { readAt, sharedAnswer, sendApiRequest } from "../api/api.tsx";
 import { patiently } from "../wallet/relayedRead.ts";
 
 const PAGE_COUNT = "200";
 
 function apiOf(read: (path: string) => Promise<unknown>): PortalApi {
   const request = async <T>(method: Parameters<PortalApi["request"]>[0], path: string, body?: object) =>
-    (await (method === "GET" ? patiently(() => read(`/${path}`)) : tell(method, `/${path}`, body))) as T;
+    (await (method === "GET" ? patiently(() => read(`/${path}`)) : sendApiRequest(method, `/${path}`, body))) as T;
   return {
     request,
     async list<T>(path: string, cursor: "before" | "after", query: Record<string, string> = {}) {
@@ -23,7 +23,7 @@ function apiOf(read: (path: string) => Promise<unknown>): PortalApi {
 }
 
 /** This portal's API, for the plans of server/actions. */
-export const portalApi = apiOf((path) => tell("GET", path));
+export const portalApi = apiOf((path) => sendApiRequest("GET", path));
 
 /** The same for a page's queries, which take the answers that the page has. */
 export const pageApi = apiOf((path) => sharedAnswer(path.replace(/\?$/, "")));

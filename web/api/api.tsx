@@ -89,7 +89,7 @@ function addressed(path: string, params: Record<string, string> | undefined, que
 }
 
 /** Requests a route once. */
-export async function ask<P extends Path>(path: P, ...asked: AskedArgs<P>): Promise<Answers[P]> {
+export async function fetchAnswer<P extends Path>(path: P, ...asked: AskedArgs<P>): Promise<Answers[P]> {
   return (await receive<Answers[P]>(hrefOf(path, ...asked))).data;
 }
 
@@ -99,7 +99,11 @@ export async function readAt(previewBlock: number, path: string): Promise<unknow
 }
 
 /** Sends a request whose answer is not kept. Returns undefined if the answer is empty. */
-export async function tell(method: "GET" | "POST" | "DELETE" | "PUT", path: string, body?: unknown): Promise<unknown> {
+export async function sendApiRequest(
+  method: "GET" | "POST" | "DELETE" | "PUT",
+  path: string,
+  body?: unknown,
+): Promise<unknown> {
   const said =
     body === undefined ? {} : { body: JSON.stringify(body), headers: { "content-type": "application/json" } };
   return (await receive(path, { method, ...said })).data;
@@ -216,7 +220,7 @@ export async function sharedAnswer<T>(href: string): Promise<T> {
  * A route's answer, requested again when a block arrives. With `null` nothing is requested, for arguments that are not
  * known yet.
  */
-export function useAnswer<P extends Path>(path: P, ...[asked]: AskedArgs<P> | [null]): Answer<Answers[P]> {
+export function useApiQuery<P extends Path>(path: P, ...[asked]: AskedArgs<P> | [null]): Answer<Answers[P]> {
   const href = asked === null ? "" : addressed(path, asked?.params, asked?.query);
   const query = useQuery({ ...answerQuery<Answers[P]>(href), enabled: asked !== null });
   return { ...standing(query, query.data?.data), blockNumber: query.data?.blockNumber };

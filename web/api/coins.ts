@@ -1,7 +1,7 @@
 import { useMemo } from "react";
 import type { Facility } from "../../server/schemas/api.ts";
 import type { Currency } from "../../server/schemas/money.ts";
-import { useAnswer, useWholeList } from "./api.tsx";
+import { useApiQuery, useWholeList } from "./api.tsx";
 import type { MoneyUnit } from "../components/Money.tsx";
 import { shortHex } from "../format.ts";
 
@@ -20,7 +20,7 @@ export interface Coins {
 /** Reads the facilities and the listed tokens. The shares of a facility have the decimals of its token. */
 export function useCoins(): Coins {
   const { data: facilities } = useWholeList("/v1/facilities", "after", { query: { limit: 200 } });
-  const currencies = useAnswer("/v1/currencies").data?.items;
+  const currencies = useApiQuery("/v1/currencies").data?.items;
   return useMemo(() => {
     const coins = new Map<string, MoneyUnit>();
     for (const { asset, assetSymbol, assetDecimalCount } of [...(currencies ?? []), ...(facilities ?? [])])

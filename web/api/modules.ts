@@ -1,9 +1,9 @@
 import type { ModuleView } from "../../server/actions/modules.ts";
-import { useAnswer } from "./api.tsx";
+import { useApiQuery } from "./api.tsx";
 
 /** Which modules the portal shows. Without an answer it shows all, so that a failure never hides a way out. */
 export function useModules(): ModuleView & { isLoading: boolean } {
-  const { data, isLoading } = useAnswer("/v1/summary");
+  const { data, isLoading } = useApiQuery("/v1/summary");
   const isOpen: ModuleView["isOpen"] = (module) => data?.modules[module] !== "closed";
   return { isLoading, isOpen, isInUse: (module) => isOpen(module) || data!.usedModules.some((one) => one === module) };
 }

@@ -1,6 +1,6 @@
 import { useQuery } from "@tanstack/react-query";
 import type { Profile } from "../../server/schemas/profiles.ts";
-import { ask } from "./api.tsx";
+import { fetchAnswer } from "./api.tsx";
 
 // The names of accounts. A page shows many addresses, so those that it asks for together go into one request, and a new
 // block does not repeat it.
@@ -17,7 +17,8 @@ async function askProfile(account: string): Promise<Profile | null> {
     const accounts: string[] = [];
     const answer = new Promise((resolve) => setTimeout(resolve, GATHER_MS)).then(async () => {
       if (open?.accounts === accounts) open = undefined;
-      return (await ask("/v1/profiles", { query: { accounts: accounts.sort().join(","), limit: BATCH_COUNT } })).items;
+      return (await fetchAnswer("/v1/profiles", { query: { accounts: accounts.sort().join(","), limit: BATCH_COUNT } }))
+        .items;
     });
     open = { accounts, answer };
   }

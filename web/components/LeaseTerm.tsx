@@ -2,7 +2,7 @@ import { committedText } from "../../server/model/committedWords.ts";
 import type { Facility } from "../../server/schemas/api.ts";
 import type { Lease } from "../../server/schemas/leases.ts";
 import { earlyExitText, type ExitFormatter } from "../../server/wording/earlyExit.ts";
-import { useAnswer } from "../api/api.tsx";
+import { useApiQuery } from "../api/api.tsx";
 import { useCoins } from "../api/coins.ts";
 import { amountText, dateText, withSigns } from "../format.ts";
 import { useLanguage } from "../language.tsx";
@@ -23,7 +23,7 @@ export function useExitFormatter(asset: string): ExitFormatter {
 export function LeaseTerm({ lease }: { lease: Lease }) {
   const { language } = useLanguage();
   const format = useExitFormatter(lease.asset);
-  const nowAt = useAnswer("/v1/summary").data?.chainTimeAt;
+  const nowAt = useApiQuery("/v1/summary").data?.chainTimeAt;
   return nowAt === undefined ? "—" : committedText(lease, BigInt(nowAt), format)[language];
 }
 
@@ -31,6 +31,6 @@ export function LeaseTerm({ lease }: { lease: Lease }) {
 export function useEarlyExit({ address, asset }: Facility): string | undefined {
   const { language } = useLanguage();
   const format = useExitFormatter(asset);
-  const exit = useAnswer("/v1/facilities/:address/pool", { params: { address } }).data?.earlyExit;
+  const exit = useApiQuery("/v1/facilities/:address/pool", { params: { address } }).data?.earlyExit;
   return exit && earlyExitText(exit, format)[language];
 }

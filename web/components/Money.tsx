@@ -1,5 +1,5 @@
 import { createContext, use, type ReactNode } from "react";
-import { useAnswer } from "../api/api.tsx";
+import { useApiQuery } from "../api/api.tsx";
 import { Amount } from "./Amount.tsx";
 
 /** The token of all amounts in one part of a page. */
@@ -42,7 +42,7 @@ export function Money({ assets, ...appearance }: MoneyProps) {
 
 /** An amount that is in dollars whatever the page's token is: a lot's cost, or a bond. */
 export function Dollars(props: MoneyProps) {
-  const dollar = useAnswer("/v1/currencies").data?.items[0];
+  const dollar = useApiQuery("/v1/currencies").data?.items[0];
   if (dollar === undefined) return <span>…</span>;
   return (
     <InMoney of={{ decimalCount: dollar.assetDecimalCount, unit: dollar.assetSymbol }}>

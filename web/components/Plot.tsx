@@ -3,7 +3,7 @@ import { useEffect, useRef } from "react";
 import uPlot from "uplot";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 import "uplot/dist/uPlot.min.css";
-import { useAnswer } from "../api/api.tsx";
+import { useApiQuery } from "../api/api.tsx";
 import { bracketed, dateText, formatTick, numberFormat, timeText, sentenceText } from "../format.ts";
 import { useLanguage, useWords, type Language } from "../language.tsx";
 import { useSigns, useUnitText } from "../signs.tsx";
@@ -45,7 +45,7 @@ export default function Plot({ label, times, series, height = 220, range }: Char
   const unitText = useUnitText();
   const place = useRef<HTMLDivElement>(null);
   // Without a cursor, the legend shows the newest value up to now. If all are ahead, it shows the first.
-  const nowAt = Number(useAnswer("/v1/summary").data?.chainTimeAt ?? Infinity);
+  const nowAt = Number(useApiQuery("/v1/summary").data?.chainTimeAt ?? Infinity);
   const isPast = (at: number, row: number) => at <= nowAt && series.some(({ values }) => values[row] !== null);
   const newest = Math.max(0, times.findLastIndex(isPast));
 

@@ -1,5 +1,5 @@
 import { Text } from "@mantine/core";
-import { useAnswer } from "../api/api.tsx";
+import { useApiQuery } from "../api/api.tsx";
 import { useWords } from "../language.tsx";
 import { walletFaultOf } from "../wallet/walletFault.ts";
 import { walletWords } from "../words/wallet.ts";
@@ -7,7 +7,7 @@ import { walletWords } from "../words/wallet.ts";
 /** Says why a request to the wallet failed and what to do about it. Other errors are shown in their own words. */
 export function WalletFailure({ error }: { error: unknown }) {
   const words = useWords(walletWords);
-  const chainId = useAnswer("/v1/deployment").data?.chainId;
+  const chainId = useApiQuery("/v1/deployment").data?.chainId;
   const fault = walletFaultOf(error);
   const message = fault === undefined ? messageOf(error) : words.faults[fault];
   const isAboutChain = fault === "Wallet_UnknownChain" || fault === "Wallet_OtherChain";

@@ -1,6 +1,6 @@
 import { Alert, Button, Stack, Text } from "@mantine/core";
 import { useState } from "react";
-import { useAnswer } from "../api/api.tsx";
+import { useApiQuery } from "../api/api.tsx";
 import { useWords } from "../language.tsx";
 import { useWallet } from "../wallet/wallet.tsx";
 import { shellWords } from "../words/shell.ts";
@@ -12,7 +12,7 @@ export function WrongChain({ onSwitched }: { onSwitched?: (() => void) | undefin
   const shell = useWords(shellWords);
   const words = useWords(walletWords);
   const { switchChain } = useWallet();
-  const chain = useAnswer("/v1/chain").data;
+  const chain = useApiQuery("/v1/chain").data;
   const [failure, setFailure] = useState<{ error: unknown }>();
   const change = () => {
     setFailure(undefined);

@@ -1,6 +1,6 @@
 import { BrowserProvider, getBytes, hexlify, randomBytes, Wallet, type TypedDataField } from "ethers";
 import type { DemoRole, RelayAnswer } from "../../server/schemas/demo.ts";
-import { tell } from "../api/api.tsx";
+import { sendApiRequest } from "../api/api.tsx";
 import type { Eip1193Provider } from "../wallet/eip1193.ts";
 import { patiently } from "../wallet/relayedRead.ts";
 import { DEMO_WALLET, keepWallet, keptWallet, type DemoWallet } from "./keptWallet.ts";
@@ -25,7 +25,9 @@ const UNSUPPORTED = 4200;
 
 const RELAY: Eip1193Provider = {
   async request({ method, params = [] }) {
-    const { result, error } = (await patiently(() => tell("POST", "/v1/demo/rpc", { method, params }))) as RelayAnswer;
+    const { result, error } = (await patiently(() =>
+      sendApiRequest("POST", "/v1/demo/rpc", { method, params }),
+    )) as RelayAnswer;
     if (error !== undefined) throw Object.assign(new Error(error.message), error);
     return result;
   },

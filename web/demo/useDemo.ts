@@ -1,11 +1,11 @@
 import type { Demo, DemoRole } from "../../server/schemas/demo.ts";
-import { useAnswer } from "../api/api.tsx";
+import { useApiQuery } from "../api/api.tsx";
 import { useWallet } from "../wallet/wallet.tsx";
 
 /** The demo of the main job; undefined on every other server. */
 export function useDemo(): Demo | undefined {
-  const hasDemo = useAnswer("/v1/chain").data?.hasDemo === true;
-  return useAnswer("/v1/demo", hasDemo ? {} : null).data;
+  const hasDemo = useApiQuery("/v1/chain").data?.hasDemo === true;
+  return useApiQuery("/v1/demo", hasDemo ? {} : null).data;
 }
 
 /** Whether to offer a role's demo wallet. It replaces another role's, but never the visitor's own wallet or a Safe. */

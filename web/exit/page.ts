@@ -16,7 +16,7 @@ import { discoverWallets } from "../wallet/walletDiscovery.ts";
 import { WalletProblem } from "../wallet/walletFault.ts";
 import type { SearchWatch } from "../wallet/walletLogs.ts";
 import { ENGLISH_FAULTS } from "../words/walletFaults.ts";
-import { ask, button, chosen, element, part, showHoldings, showLine } from "./view.ts";
+import { confirmStep, button, chosen, element, part, showHoldings, showLine } from "./view.ts";
 
 // The exit page: one file that talks to a wallet and to nothing else (docs/guide/leaving.md).
 
@@ -126,7 +126,7 @@ async function offer(
 ): Promise<boolean> {
   const outcome = element("small");
   showLine(text, ...[`To ${to}`, ...effects].map((line) => element("small", line)), outcome);
-  const isAgreed = await ask(outcome);
+  const isAgreed = await confirmStep(outcome);
   outcome.textContent = isAgreed ? "Given to your wallet" : "Skipped";
   if (!isAgreed) return false;
   // The gas of interest and appraisals depends a little on the block's time.

@@ -48,7 +48,7 @@ export function showLine(text: string, ...details: Node[]): void {
 }
 
 /** Asks inside an element whether a step is to be sent. */
-export function ask(place: HTMLElement): Promise<boolean> {
+export function confirmStep(place: HTMLElement): Promise<boolean> {
   return new Promise((resolve) => {
     place.replaceChildren(
       button("Send", () => resolve(true)),

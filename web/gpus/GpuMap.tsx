@@ -2,7 +2,7 @@ import { Badge, SegmentedControl } from "@mantine/core";
 import { useEffect, useState, type ComponentType } from "react";
 import { Link } from "wouter";
 import type { LastHour } from "../../server/schemas/lastHour.ts";
-import { useAnswer, type Answer } from "../api/api.tsx";
+import { useApiQuery, type Answer } from "../api/api.tsx";
 import { useFreshness } from "../api/freshness.tsx";
 import { Figure, Figures } from "../components/Figure.tsx";
 import { Glyph } from "../components/Glyph.tsx";
@@ -43,9 +43,9 @@ export function GpuMap({ facility, operator, isCompact = false, name, Totals, ha
   // GPUs that are not delivered or attested yet count in no total, unless a facility holds them.
   const running = { facility, operator, isRunning: facility === undefined ? "true" : undefined };
   const query = isWide || isCompact ? running : { facility, operator };
-  const answer = useAnswer("/v1/last-hour", { query });
-  const counted = useAnswer("/v1/last-hour", { query: running });
-  const isDemo = useAnswer("/v1/chain").data?.hasDemo === true;
+  const answer = useApiQuery("/v1/last-hour", { query });
+  const counted = useApiQuery("/v1/last-hour", { query: running });
+  const isDemo = useApiQuery("/v1/chain").data?.hasDemo === true;
   const isOld = useIsOld(answer);
   const hour = answer.data;
   if (hour === undefined || counted.data === undefined || hour.report === null || hour.lotCount === 0) {
@@ -184,7 +184,7 @@ export function useIsOld({ data, isStale }: Answer<LastHour>): boolean {
     const timer = setInterval(() => setWallMs(Date.now()), 60_000);
     return () => clearInterval(timer);
   }, []);
-  const chain = useAnswer("/v1/chain");
+  const chain = useApiQuery("/v1/chain");
   const demo = useDemo();
   const nowAt = chain.data?.hasDemo === true || chain.isLoading ? Number(demo?.time.nowAt ?? 0) : wallMs / 1000;
   return isLost || (!!data?.report && isOverdue(data.report.epoch, data.chainTimeAt, nowAt));

@@ -4,7 +4,7 @@ import { useRef, useState, type CSSProperties, type KeyboardEvent, type MouseEve
 import { flushSync } from "react-dom";
 import { Link } from "wouter";
 import type { LastHour } from "../../server/schemas/lastHour.ts";
-import { askFile, useAnswer } from "../api/api.tsx";
+import { askFile, useApiQuery } from "../api/api.tsx";
 import { Glyph } from "../components/Glyph.tsx";
 import { Answered } from "../components/States.tsx";
 import { useWords } from "../language.tsx";
@@ -65,7 +65,7 @@ export function Racks(props: RacksProps) {
   const [openId, setOpenId] = useState<string>();
   const [chosenKey, choose] = useState<string>();
   const pageIndex = Math.min(askedIndex, hour.pageCount - 1);
-  const page = useAnswer("/v1/last-hour", { query: { ...query, pageIndex: pageIndex || undefined } });
+  const page = useApiQuery("/v1/last-hour", { query: { ...query, pageIndex: pageIndex || undefined } });
   const report = page.data?.report ?? firstReport;
   const lots = page.data?.lots ?? [];
   const opened = lots

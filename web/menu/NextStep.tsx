@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { Link } from "wouter";
-import { useAnswer } from "../api/api.tsx";
+import { useApiQuery } from "../api/api.tsx";
 import { Glyph } from "../components/Glyph.tsx";
 import { useDemo } from "../demo/useDemo.ts";
 import { inBoth, useWords } from "../language.tsx";
@@ -86,7 +86,7 @@ function Step({ name, href }: { name: keyof (typeof stepWords)["en"]; href: stri
 }
 
 function Investor({ address }: Own) {
-  const portfolio = useAnswer("/v1/accounts/:address/portfolio", { params: { address } }).data;
+  const portfolio = useApiQuery("/v1/accounts/:address/portfolio", { params: { address } }).data;
   if (portfolio === undefined) return null;
   if (portfolio.wealth.length === 0) return <Step name="invest" href="/" />;
   const hasClaim = portfolio.wealth.some(({ claimableAssets }) => claimableAssets !== "0");
@@ -95,7 +95,7 @@ function Investor({ address }: Own) {
 
 /** The lot that has come furthest decides. Once one is financed, a lot without a lease is next. */
 function Operator({ address }: Own) {
-  const lots = useAnswer("/v1/lots", { query: { operator: address, isRetired: "false", isCounted: "true" } }).data
+  const lots = useApiQuery("/v1/lots", { query: { operator: address, isRetired: "false", isCounted: "true" } }).data
     ?.items;
   if (lots === undefined) return null;
   const free = lots.find(({ evidenceClass, leaseId }) => evidenceClass > 0 && leaseId === null);
@@ -116,8 +116,8 @@ function Auditor() {
 }
 
 function Sponsor({ address }: Own) {
-  const applications = useAnswer("/v1/applications").data?.items;
-  const facilities = useAnswer("/v1/facilities").data?.items;
+  const applications = useApiQuery("/v1/applications").data?.items;
+  const facilities = useApiQuery("/v1/facilities").data?.items;
   if (applications === undefined || facilities === undefined) return null;
   const open = applications.find(({ sponsor, closing }) => sponsor === address && closing === null);
   if (open) return <Step name="follow" href={`/sponsor/${open.applicationId}`} />;
@@ -130,15 +130,15 @@ function Sponsor({ address }: Own) {
 }
 
 function Lessee({ address }: Own) {
-  const leases = useAnswer("/v1/leases", { query: { lessee: address, limit: 200 } }).data?.items;
+  const leases = useApiQuery("/v1/leases", { query: { lessee: address, limit: 200 } }).data?.items;
   if (leases === undefined) return null;
   const isOwing = leases.some(({ owedAssets }) => owedAssets !== "0");
   return <Step name={isOwing ? "pay" : leases.length === 0 ? "sign" : "leased"} href="/lessee" />;
 }
 
 function Buyer({ address }: Own) {
-  const allocations = useAnswer("/v1/compute/accounts/:address/allocations", { params: { address } }).data?.items;
-  const rights = useAnswer("/v1/compute/accounts/:address/rights", { params: { address } }).data?.items;
+  const allocations = useApiQuery("/v1/compute/accounts/:address/allocations", { params: { address } }).data?.items;
+  const rights = useApiQuery("/v1/compute/accounts/:address/rights", { params: { address } }).data?.items;
   if (allocations === undefined || rights === undefined) return null;
   const running = allocations.findLast(({ state, stop }) => stop === null && (state === "Ahead" || state === "Begun"));
   if (running) return <Step name="connect" href={`/compute/allocations/${running.allocationId}`} />;

@@ -2,7 +2,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useLocation } from "wouter";
 import { AUTHORITY_ROLES } from "../../server/protocol/roles.ts";
 import type { Portfolio } from "../../server/schemas/money.ts";
-import { ask, hrefOf, sharedAnswer } from "../api/api.tsx";
+import { fetchAnswer, hrefOf, sharedAnswer } from "../api/api.tsx";
 import { pacedInterval } from "../api/pace.ts";
 import { PORTAL_ROLES, type PortalRole } from "./entries.ts";
 import { useOwnViewer } from "../wallet/ownViewer.ts";
@@ -39,11 +39,11 @@ async function heldRoles(address: string): Promise<Partial<Record<PortalRole | "
   const none = () => undefined;
   const [portfolio, applications, leases, drafts, ...hours] = await Promise.all([
     sharedAnswer<Portfolio>(hrefOf("/v1/accounts/:address/portfolio", { params: { address } })).catch(none),
-    ask("/v1/applications").catch(none),
-    ask("/v1/leases", { query: { lessee: address, limit: 1 } }).catch(none),
-    ask("/v1/lease-drafts", { query: { state: "Drafted" } }).catch(none),
-    ask("/v1/compute/accounts/:address/rights", first).catch(none),
-    ask("/v1/compute/accounts/:address/allocations", first).catch(none),
+    fetchAnswer("/v1/applications").catch(none),
+    fetchAnswer("/v1/leases", { query: { lessee: address, limit: 1 } }).catch(none),
+    fetchAnswer("/v1/lease-drafts", { query: { state: "Drafted" } }).catch(none),
+    fetchAnswer("/v1/compute/accounts/:address/rights", first).catch(none),
+    fetchAnswer("/v1/compute/accounts/:address/allocations", first).catch(none),
   ]);
   // A borrower is the sponsor of its own loan and holds its equity, but needs the pages of neither role.
   const loans = applications?.items.filter((one) => one.sponsor === address && isOwnLoan(one)) ?? [];

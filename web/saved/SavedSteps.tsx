@@ -4,7 +4,7 @@ import { batchText, checkedText } from "../../server/protocol/safe.ts";
 import { Failure } from "../action/Failure.tsx";
 import { useLabels } from "../action/labels.ts";
 import { portalApi } from "../action/portalApi.ts";
-import { ApiProblem, useAnswer } from "../api/api.tsx";
+import { ApiProblem, useApiQuery } from "../api/api.tsx";
 import { AddressText } from "../components/AddressText.tsx";
 import { Glyph } from "../components/Glyph.tsx";
 import { Hint } from "../components/Hint.tsx";
@@ -131,7 +131,7 @@ function CallFiles({ action, step: { calls } }: { action: SavedAction; step: Def
   const words = useWords(savedWords);
   const say = useLabels();
   const from = useWallet().account!;
-  const { chainId } = useAnswer("/v1/deployment").data!;
+  const { chainId } = useApiQuery("/v1/deployment").data!;
   const name = `Rackbond: ${say(action.title)}`;
   const description = descriptionOf(action, say);
   const plain = calls.map(({ to, data, label }) => ({ to, value: "0", data, label: englishOf(label) }));

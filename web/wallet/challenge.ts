@@ -1,10 +1,10 @@
 import type { Challenge } from "../../server/schemas/session.ts";
-import { tell } from "../api/api.tsx";
+import { sendApiRequest } from "../api/api.tsx";
 
 /** Asks for a message to sign in with. It works only together with the secret, which the signers never see. */
 export async function askChallenge(address: string, isSlow = false): Promise<Challenge & { secret: string }> {
   const bytes = crypto.getRandomValues(new Uint8Array(32));
   const secret = Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
-  const challenge = (await tell("POST", "/v1/session/challenge", { address, isSlow, secret })) as Challenge;
+  const challenge = (await sendApiRequest("POST", "/v1/session/challenge", { address, isSlow, secret })) as Challenge;
   return { ...challenge, secret };
 }

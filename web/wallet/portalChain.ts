@@ -1,12 +1,12 @@
 import type { PublicDeployment } from "../../server/protocol/deployment.ts";
 import type { RelayAnswer } from "../../server/schemas/demo.ts";
-import { tell } from "../api/api.tsx";
+import { sendApiRequest } from "../api/api.tsx";
 import { openChain, type Chain } from "./chain.ts";
 import type { Eip1193Provider } from "./eip1193.ts";
 import { relayedRead } from "./relayedRead.ts";
 import type { SearchWatch } from "./walletLogs.ts";
 
-const relay = (body: object) => tell("POST", "/v1/chain/reads", body) as Promise<RelayAnswer>;
+const relay = (body: object) => sendApiRequest("POST", "/v1/chain/reads", body) as Promise<RelayAnswer>;
 
 /** Reads the chain through this portal's API. */
 export const PORTAL: Eip1193Provider = { request: ({ method, params = [] }) => relayedRead(relay, method, params) };

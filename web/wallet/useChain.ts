@@ -1,4 +1,4 @@
-import { useAnswer } from "../api/api.tsx";
+import { useApiQuery } from "../api/api.tsx";
 import { previewEnded, visit } from "../api/pace.ts";
 import type { Chain } from "./chain.ts";
 import { useWallet } from "./wallet.tsx";
@@ -7,7 +7,7 @@ import type { SearchWatch } from "./walletLogs.ts";
 /** A function that opens the chain for the account in use; undefined without one. */
 export function useChain(): ((watch?: SearchWatch) => Promise<Chain>) | undefined {
   const { wallet, account } = useWallet();
-  const deployment = useAnswer("/v1/deployment").data;
+  const deployment = useApiQuery("/v1/deployment").data;
   if (account === undefined || deployment === undefined) return undefined;
   return async (watch) => {
     const { openPortalChain } = await import("./portalChain.ts");

@@ -4,7 +4,7 @@ import { createContext, use, useCallback, useEffect, useMemo, useState, type Rea
 import { navigate } from "wouter/use-browser-location";
 import type { DemoRole } from "../../server/schemas/demo.ts";
 import type { Session } from "../../server/schemas/session.ts";
-import { API_KEY, ask, tell, useAnswer } from "../api/api.tsx";
+import { API_KEY, fetchAnswer, sendApiRequest, useApiQuery } from "../api/api.tsx";
 import { visit } from "../api/pace.ts";
 import { DEMO_WALLET, keptWallet, type DemoWallet } from "../demo/keptWallet.ts";
 import { askChallenge } from "./challenge.ts";
@@ -60,13 +60,13 @@ export function WalletProvider({ children }: { children: ReactNode }) {
   const [wallet, setWallet] = useState<AnnouncedWallet | DemoWallet>();
   const [account, setAccount] = useState(() => /^0x[0-9a-f]{40}$/i.exec(localStorage.getItem(KEPT) ?? "")?.[0]);
   const [chainId, setChainId] = useState<number>();
-  const deployment = useAnswer("/v1/deployment").data;
+  const deployment = useApiQuery("/v1/deployment").data;
   useEffect(() => {
     visit.chainId = deployment?.chainId;
     visit.isNamed = wallet === undefined;
   }, [deployment, wallet]);
-  const hasDemo = useAnswer("/v1/chain").data?.hasDemo === true;
-  const viewer = useAnswer("/v1/session").data?.viewer;
+  const hasDemo = useApiQuery("/v1/chain").data?.hasDemo === true;
+  const viewer = useApiQuery("/v1/session").data?.viewer;
   const [ownChoice, setOwnChoice] = useLocalStorage<{ owner: string; role: DemoRole } | undefined>({
     key: "rackbond.role",
   });
@@ -74,9 +74,9 @@ export function WalletProvider({ children }: { children: ReactNode }) {
   /** Ends the sign-in on the server, unless it is this account's. Returns whether that account is signed in. */
   const keepOnly = useCallback(
     async (kept: string | undefined) => {
-      const signedIn = (await ask("/v1/session")).viewer?.address.toLowerCase();
+      const signedIn = (await fetchAnswer("/v1/session")).viewer?.address.toLowerCase();
       if (signedIn === undefined || signedIn === kept?.toLowerCase()) return signedIn !== undefined;
-      await tell("DELETE", "/v1/session");
+      await sendApiRequest("DELETE", "/v1/session");
       // The session comes first, so that the page stops asking for what it may no longer see.
       await client.invalidateQueries({ queryKey: [API_KEY, "/v1/session"] });
       void client.invalidateQueries({ queryKey: [API_KEY] });
@@ -144,10 +144,10 @@ export function WalletProvider({ children }: { children: ReactNode }) {
   const value = useMemo<Wallet>(() => {
     const askAgain = () => client.invalidateQueries({ queryKey: [API_KEY] });
     const switchChain = async (provider: Eip1193Provider) => {
-      const { chainId: wanted } = deployment ?? (await ask("/v1/deployment"));
+      const { chainId: wanted } = deployment ?? (await fetchAnswer("/v1/deployment"));
       if (Number(await provider.request({ method: "eth_chainId" })) !== wanted) {
         const { switchWallet } = await import("./walletChain.ts");
-        await switchWallet(provider, wanted, () => ask("/v1/chain"));
+        await switchWallet(provider, wanted, () => fetchAnswer("/v1/chain"));
       }
       setChainId(wanted);
     };
@@ -171,7 +171,7 @@ export function WalletProvider({ children }: { children: ReactNode }) {
     const owner = `${deployment?.id} ${account?.toLowerCase()}`;
     const isNamed = wallet === undefined && account !== undefined;
     const signOut = async () => {
-      await tell("DELETE", "/v1/session");
+      await sendApiRequest("DELETE", "/v1/session");
       await askAgain();
     };
     return {
@@ -193,13 +193,13 @@ export function WalletProvider({ children }: { children: ReactNode }) {
       demoRole,
       chosenRole: demoRole ?? (ownChoice?.owner === owner ? ownChoice.role : undefined),
       tryOwn: async (role) => {
-        await tell("POST", "/v1/demo/faucet", { address: account, role });
+        await sendApiRequest("POST", "/v1/demo/faucet", { address: account, role });
         setOwnChoice({ owner, role });
       },
       tryDemo: async (role) => {
         const { openDemoWallet } = await import("../demo/demoWallet.ts");
-        const found = openDemoWallet(deployment ?? (await ask("/v1/deployment")), role);
-        await tell("POST", "/v1/demo/faucet", { address: found.address, role });
+        const found = openDemoWallet(deployment ?? (await fetchAnswer("/v1/deployment")), role);
+        await sendApiRequest("POST", "/v1/demo/faucet", { address: found.address, role });
         await connect(found);
       },
       disconnect: async () => {
@@ -215,7 +215,7 @@ export function WalletProvider({ children }: { children: ReactNode }) {
         if (account === undefined) return;
         if (wallet === undefined) {
           const { saveSignIn } = await import("../saved/signIn.ts");
-          await saveSignIn(deployment ?? (await ask("/v1/deployment")), account);
+          await saveSignIn(deployment ?? (await fetchAnswer("/v1/deployment")), account);
           navigate("/multisig");
           return;
         }
@@ -233,7 +233,7 @@ async function signIn(provider: Eip1193Provider, account: string): Promise<void>
   const bytes = new TextEncoder().encode(message);
   const hex = `0x${[...bytes].map((byte) => byte.toString(16).padStart(2, "0")).join("")}`;
   const signature = await provider.request({ method: "personal_sign", params: [hex, account] });
-  await tell("POST", "/v1/session", { message, signature, secret });
+  await sendApiRequest("POST", "/v1/session", { message, signature, secret });
 }
 
 /** The visitor's wallet. */

@@ -45,7 +45,7 @@ export async function hardwareOf({ contracts: { registry } }: ActionContext, lot
   };
 }
 
-export function commitmentOf(terms: ShownTerms, gpuCount: number): Commitment {
+export function computeLeaseCommitment(terms: ShownTerms, gpuCount: number): Commitment {
   const { periodCount, exit } = terms;
   const startOf = (periodIndex: number) => addMonths(BigInt(terms.startAt), periodIndex);
   const hourAssets = BigInt(gpuCount) * (BigInt(terms.gpuHourRateAssets) + BigInt(terms.index.capAssets));
@@ -152,7 +152,7 @@ export function paymentLines(terms: LeaseTermsJson, { symbol, decimalCount }: Un
 /** The hardware and the commitment as lines, with what a lessee should know before it signs. */
 export function commitmentSummary(terms: ShownTerms, hardware: Hardware, unit: Unit) {
   const { gpuCount, modelName, country } = hardware;
-  const commitment = commitmentOf(terms, gpuCount);
+  const commitment = computeLeaseCommitment(terms, gpuCount);
   const { totalAssets, bonusAssets, earliest, monthAssets, outageAssets } = commitment;
   const { amount: exact, time } = formatterOf(unit);
   // A part of a month can have 18 decimals. These are costs, so they are rounded up to two.

@@ -1,5 +1,5 @@
 import type { Config } from "../../base/config.ts";
-import { ask } from "../../base/outbound.ts";
+import { sendOutbound } from "../../base/outbound.ts";
 import { NoQuerySchema } from "../../schemas/api.ts";
 import {
   KEEPER_STATUS_PATH,
@@ -82,7 +82,7 @@ function followKeeper(url: string): () => Promise<KeeperAnswer> {
   let last: KeeperProbe | null = null;
   let kept: Promise<KeeperAnswer> | undefined;
   const probe = async () => {
-    const { body } = await ask(new URL("/ready", url), KEEPER_LIMITS);
+    const { body } = await sendOutbound(new URL("/ready", url), KEEPER_LIMITS);
     return knownPartOf(KeeperProbeSchema, JSON.parse(body.toString()));
   };
   const read = async (): Promise<KeeperAnswer> => {

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { Failure, codeOf, messageOf } from "../../base/failure.ts";
 import type { Source } from "../../deploy/sources.ts";
-import { ask } from "../../base/outbound.ts";
+import { sendOutbound } from "../../base/outbound.ts";
 import { visible } from "../printer.ts";
 
 // Asks a block explorer to verify a contract's source. Blockscout offers the same three actions as Etherscan, but words
@@ -143,7 +143,11 @@ export async function askExplorer<Result>(
     let progress: Progress<Result>;
     let waitMs = 0;
     try {
-      const response = await ask(url, { ...LIMITS, headers, ...(posted && { method: "POST", body: posted.body }) });
+      const response = await sendOutbound(url, {
+        ...LIMITS,
+        headers,
+        ...(posted && { method: "POST", body: posted.body }),
+      });
       waitMs = 1_000 * Number(response.headers["retry-after"]) || 0;
       progress = read({ status: response.status, json: jsonIn(response.body) });
     } catch (error) {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { explainCertificate } from "../../base/certificates.ts";
 import type { Config } from "../../base/config.ts";
 import { codeOf } from "../../base/failure.ts";
-import { ask } from "../../base/outbound.ts";
+import { sendOutbound } from "../../base/outbound.ts";
 import { ORACLE_STATUS_PATH, OracleStatusSchema, knownPartOf } from "../../schemas/status.ts";
 import { TIMEOUT_MS } from "../../status/asking.ts";
 import { judgeCertificates, listPorts, readCertificates } from "../../status/certificates.ts";
@@ -43,7 +43,7 @@ export async function checkService(config: Config, reportAddress: string, own: A
 /** `refused` means that the port was not asked, because plain http does not go to a public address. */
 async function askOwnPort(url: URL) {
   try {
-    return knownPartOf(OracleStatusSchema, JSON.parse((await ask(url, LIMITS)).body.toString()));
+    return knownPartOf(OracleStatusSchema, JSON.parse((await sendOutbound(url, LIMITS)).body.toString()));
   } catch (error) {
     return codeOf(error) === "Url_NotSecure" ? "refused" : undefined;
   }

@@ -8,7 +8,7 @@ import type { PaymentDate } from "../payment.ts";
 import { calmCourse, followsMarket } from "../risk/course.ts";
 import { economyOf } from "../risk/economy.ts";
 import { coverText as reportedCover } from "../risk/figureWords.ts";
-import { coverOf, runPath } from "../risk/path.ts";
+import { computeDscr, runPath } from "../risk/path.ts";
 import { units, type Happening } from "../risk/run.ts";
 import { scheduledCoverOf } from "../risk/sensitivity.ts";
 import { startOf, type Start } from "../risk/start.ts";
@@ -38,7 +38,7 @@ export function baseCaseOf(deal: Deal, timetable: Timetable, start = startOf(dea
   const { happenings } = runPath(start, calmCourse(start), (facility, date, nowAt, value) => {
     const on = dayOf(Number(date.dueAt));
     const isInTerm = date.index < periodCountOf(deal);
-    if (isInTerm && coverOf(facility, date) !== null) covers.push({ bps: Number(dscrBps(facility)), on });
+    if (isInTerm && computeDscr(facility, date) !== null) covers.push({ bps: Number(dscrBps(facility)), on });
     if (areSeniorsWhole(facility)) repaidOn ??= on;
     else if (isInTerm && facility.state !== "Enforcement") {
       keep("cover", coverNote(deal, facility, date, timetable));

@@ -1,6 +1,6 @@
 import { sum } from "../../protocol/bigints.ts";
 import { STEP_KINDS } from "../../protocol/deal.ts";
-import { moneyOf, type Facility } from "../facility.ts";
+import { sumReceipts, type Facility } from "../facility.ts";
 import {
   amountOf,
   replay,
@@ -67,7 +67,7 @@ export function replayPayouts(events: readonly FacilityEvent[], rules: MoneyRule
   const noted =
     <Run extends PaidSteps & { readonly rentAssets?: bigint }>(pay: (facility: Facility, nowAt: bigint) => Run) =>
     (facility: Facility, nowAt: bigint): Run => {
-      const [before, heldAssets] = [booksOf(facility), moneyOf(facility.receipts, "rent")];
+      const [before, heldAssets] = [booksOf(facility), sumReceipts(facility.receipts, "rent")];
       const run = pay(facility, nowAt);
       const [rentAssets, accountAssets] = [run.rentAssets ?? heldAssets, sum(run.accountAssets ?? [])];
       runs.push({ before, after: booksOf(facility), rentAssets, accountAssets });

@@ -4,7 +4,7 @@ import { BPS } from "../../protocol/units.ts";
 import { costFeeIndexOf, monthlyBudgetOf, operatingFeeIndexOf } from "../deal/budget.ts";
 import { defaultCostsOf } from "../deal/costDefaults.ts";
 import { amountOf } from "../dealFile.ts";
-import { areSeniorsWhole, cutOffAt, dayOf, moneyOf } from "../facility.ts";
+import { areSeniorsWhole, cutOffAt, dayOf, sumReceipts } from "../facility.ts";
 import type { FeeTerms } from "../types.ts";
 import { leadCourse } from "./course.ts";
 import { plannedRent } from "./lettings.ts";
@@ -65,7 +65,7 @@ export function chargeBills(run: Run): DateBills {
   let feeAssets = 0n;
   if (fee !== undefined) {
     const receipts = facility.receipts.filter(({ dayIndex }) => dayIndex <= day);
-    const rentAssets = moneyOf(receipts, "rent");
+    const rentAssets = sumReceipts(receipts, "rent");
     feeAssets = seniorFeeOf(fee, rentAssets);
     if (operatingFeeIndexOf(start.deal) < 0) billsAssets = max(feeAssets, billsAssets + fee.fixedAssets);
     // A fee above its cap would otherwise pay the same bills again, after the debt.

@@ -6,7 +6,7 @@ import { seniorFeeOf } from "./bills.ts";
 import { leadCourse, type Course } from "./course.ts";
 import { dayText } from "./figureWords.ts";
 import { totalOf } from "./lettings.ts";
-import { coverOf, runPath } from "./path.ts";
+import { computeDscr, runPath } from "./path.ts";
 import type { CaseDate } from "./reportData.ts";
 import type { Run } from "./run.ts";
 import { realServiceOf, scheduleEqually } from "./service.ts";
@@ -40,7 +40,7 @@ export function caseOf(start: Start, course: Course): { path: Run; dates: CaseDa
       reserve: whole(facility.reserveAssets),
       trapped: whole(facility.trappedAssets),
       value: whole(value),
-      cover: coverOf(facility, date),
+      cover: computeDscr(facility, date),
       loanToValue: value === 0 ? null : Number(seniorOwedAssets(facility, nowAt)) / value,
       month,
       bills: whole(billsAssets),

@@ -75,7 +75,7 @@ function payDate(run: Run, moment: DateMoment, onDate: DateListener | undefined)
   if (start.deal.ownership === "loan")
     payOperator(run, Number(model.withdraw(facility, OPERATOR) + spareOf(run, bills)));
   run.net += Number(date.netAssets - bills.topUpAssets);
-  run.lowestDscr = Math.min(run.lowestDscr, coverOf(facility, date) ?? Infinity);
+  run.lowestDscr = Math.min(run.lowestDscr, computeDscr(facility, date) ?? Infinity);
   run.isShort = hasMissed(date);
   run.isUncovered = date.netAssets - bills.topUpAssets < date.serviceAssets;
   onDate?.(facility, date, moment.nowAt, valueOf(run, moment), { ...moment, ...bills });
@@ -84,7 +84,7 @@ function payDate(run: Run, moment: DateMoment, onDate: DateListener | undefined)
 }
 
 /** The debt service cover after a date on which debt service was due. */
-export function coverOf(facility: model.Facility, { serviceAssets }: PaymentDate): number | null {
+export function computeDscr(facility: model.Facility, { serviceAssets }: PaymentDate): number | null {
   const bps = serviceAssets === 0n ? undefined : model.dscrBps(facility);
   return bps === undefined ? null : Number(bps) / 10_000;
 }

@@ -40,7 +40,7 @@ export function blindingOf(key: Hex): bigint {
 }
 
 /** The commitment to sums. Values count modulo `GROUP_ORDER`. The time that it takes depends on them. */
-export function commitmentOf(values: Sums & { readonly blinding: bigint }): Hex {
+export function commitToSums(values: Sums & { readonly blinding: bigint }): Hex {
   generators ??= NAMES.map((name) => generatorOf(name));
   if (++madeCount === TABLES_AFTER_COUNT) for (const generator of generators) generator.precompute(TABLE_BITS);
   return sumText(generators.map((generator, i) => generator.multiplyUnsafe(Fn.create(values[NAMES[i]!]))));

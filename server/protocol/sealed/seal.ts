@@ -9,7 +9,7 @@ import { packReading, parsePacked, unpackReading } from "../telemetry/packed.ts"
 import { FLAG_SEALED, SEALED_FLAGS_MASK, fieldsOf, keyedReading, type Reading } from "../telemetry/reading.ts";
 import { KNOWN_EPOCHS, checkGrowth, checkReading } from "../telemetry/rules.ts";
 import { decrypt, encrypt } from "./cipher.ts";
-import { blindingOf, commitmentOf } from "./commitment.ts";
+import { blindingOf, commitToSums } from "./commitment.ts";
 import { derived, keyOf, scopeOf, scopeText, type ViewingKeys } from "./keys.ts";
 import { sumsOf } from "./sums.ts";
 
@@ -45,7 +45,7 @@ export function sealReading(reading: Reading, keys: ViewingKeys): Reading {
   const plain = packReading(reading);
   const nonce = hexOf(derived(monthKey, `nonce ${keccakHex(plain)}`));
   const key = keyOf(keys, { ...scope, nonce })!;
-  const commitment = commitmentOf({ ...sumsOf(reading), blinding: blindingOf(key) });
+  const commitment = commitToSums({ ...sumsOf(reading), blinding: blindingOf(key) });
   return { ...blanked(reading), seal: { nonce, commitment, ciphertext: encrypt(key, plain), key } };
 }
 
@@ -78,7 +78,7 @@ export function checkSeal(reading: Reading): void {
     const whole = parsePacked(plain);
     const isSame = whole.seal === undefined && equalBytes(packReading(blanked(whole)), packReading(fieldsOf(reading)));
     demand(isSame, "Seal_OtherReading", { nodeId, epoch });
-    const commitment = commitmentOf({ ...sumsOf(whole), blinding: blindingOf(seal.key!) });
+    const commitment = commitToSums({ ...sumsOf(whole), blinding: blindingOf(seal.key!) });
     demand(commitment === seal.commitment, "Seal_WrongCommitment", { nodeId, epoch });
   });
 }

@@ -3,7 +3,7 @@ import type { Lot } from "../telemetry/lot.ts";
 import type { Reading } from "../telemetry/reading.ts";
 import { MAX_WORK_UNITS, energyBoundMJ } from "../telemetry/rules.ts";
 import { E4, EPOCH_SEC, MILLI, U64_MAX } from "../units.ts";
-import { GROUP_ORDER, addCommitments, blindingOf, commitmentOf } from "./commitment.ts";
+import { GROUP_ORDER, addCommitments, blindingOf, commitToSums } from "./commitment.ts";
 import { opened } from "./seal.ts";
 import { itE4MJOf, lotSumsOf, type SealedTotals } from "./sums.ts";
 
@@ -51,5 +51,5 @@ export function checkTotals(lot: Lot, sealed: readonly Reading[], totals: Sealed
   within("itE4MJ", itE4MJOf(totals, lot), totals.gpuMJ * E4, boundMJ * E4);
   within("blinding", totals.blinding, 0n, GROUP_ORDER - 1n);
   const sum = addCommitments(sealed.map(({ seal }) => seal!.commitment));
-  demand(sum === commitmentOf(totals), "Seal_WrongSum", { lotId, readingCount: sealed.length });
+  demand(sum === commitToSums(totals), "Seal_WrongSum", { lotId, readingCount: sealed.length });
 }

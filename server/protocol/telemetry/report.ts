@@ -145,7 +145,7 @@ export function metersHashOf(meters: readonly LotMeter[]): Hex {
 }
 
 /** The hash that Telemetry stores for an epoch. */
-export function commitmentOf(filing: Filing): Hex {
+export function hashFiling(filing: Filing): Hex {
   const values = [filing.reportHash, metersHashOf(filing.meters), filing.submittedAt];
   return keccak256(AbiCoder.defaultAbiCoder().encode(["bytes32", "bytes32", "uint64"], values)) as Hex;
 }

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { AwsV4Signer } from "aws4fetch";
 
 import { Failure, codeOf, messageOf } from "../../base/failure.ts";
-import { ask, outboundUrl, type OutboundAnswer } from "../../base/outbound.ts";
+import { sendOutbound, outboundUrl, type OutboundAnswer } from "../../base/outbound.ts";
 import { RetryLater } from "../../base/retryLater.ts";
 import { readBucketKey, type BucketKey } from "./bucketKey.ts";
 import { sha256Of, type Objects } from "./objects.ts";
@@ -70,7 +70,7 @@ export function objectsAt({ url: name, region, keyFile, ...firstKey }: Bucket, l
     const request = { ...currentKey(), region, service: "s3", url: url.href, method, headers, cache };
     const signed = await new AwsV4Signer(request).sign();
     const isLarge = body !== undefined || (range === undefined && /\.(parquet|ndjson\.zst)$/.test(url.pathname));
-    return await ask(url, {
+    return await sendOutbound(url, {
       method,
       headers: Object.fromEntries(signed.headers),
       ...(body && { body }),

@@ -1,6 +1,6 @@
 import { AbiCoder, id, keccak256 } from "ethers";
 import { identifiedLeaf, identityRootOf } from "../../../server/protocol/telemetry/identityTree.ts";
-import { commitmentOf, meterWordsOf, type Filing } from "../../../server/protocol/telemetry/report.ts";
+import { hashFiling, meterWordsOf, type Filing } from "../../../server/protocol/telemetry/report.ts";
 import { hashOf, idle, pack } from "../../contracts/reports.ts";
 import type { Game } from "../game.ts";
 import { amount, amountOf, anyone, first, kind, one } from "../move.ts";
@@ -109,7 +109,7 @@ export const SURETY_MOVES = {
       meters: [pack(idle(BONDED.lotId))],
       submittedAt: BigInt(clock.now()),
     };
-    await windows.file(epoch, commitmentOf(filing));
+    await windows.file(epoch, hashFiling(filing));
     const words = meterWordsOf(filing.meters);
     const by = disputes.connect(game.person(who));
     return game.compare(() =>

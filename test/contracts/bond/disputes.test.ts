@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { BrowserProvider, ZeroAddress } from "ethers";
 import { hashesOf } from "../../../server/actions/disputes.ts";
-import { commitmentOf, meterWordsOf } from "../../../server/protocol/telemetry/report.ts";
+import { hashFiling, meterWordsOf } from "../../../server/protocol/telemetry/report.ts";
 import { Disputes__factory } from "../../../types/factories/bond/Disputes__factory.ts";
 import { giveFalsePortal, LIES, YOUNG_COUNT } from "../../server/falsePortal.ts";
 import { deployFaults, ethers, networkHelpers } from "../faultsWorld.ts";
@@ -133,7 +133,7 @@ describe("Disputes", () => {
     for (const change of [{ epoch: world.epoch + 1n }, { submittedAt: world.filing.submittedAt - 1n }]) {
       await expect(dispute(world.stranger, change)).to.be.revertedWithCustomError(world.disputes, "Disputes_NotFiled");
     }
-    expect(await world.telemetry.commitments(world.epoch)).to.equal(commitmentOf(world.filing));
+    expect(await world.telemetry.commitments(world.epoch)).to.equal(hashFiling(world.filing));
     const finalAt = world.filing.submittedAt + CHALLENGE_SEC;
     await networkHelpers.time.setNextBlockTimestamp(finalAt - 1n);
     await dispute();

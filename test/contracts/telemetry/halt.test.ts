@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { network } from "hardhat";
-import { commitmentOf, filingCall } from "../../../server/protocol/telemetry/report.ts";
+import { hashFiling, filingCall } from "../../../server/protocol/telemetry/report.ts";
 import {
   CHALLENGE_SEC,
   MAX_DELAY_SEC,
@@ -138,7 +138,7 @@ describe("Telemetry: halt and resolution", () => {
     await rollback(1);
     expect(await telemetry.lastEpoch()).to.equal(START_EPOCH);
     expect(await telemetry.reportedUntilAt()).to.equal((START_EPOCH + 1n) * 3600n);
-    expect(await telemetry.commitments(START_EPOCH)).to.equal(commitmentOf(filings[0]!));
+    expect(await telemetry.commitments(START_EPOCH)).to.equal(hashFiling(filings[0]!));
     for (const hour of [1n, 2n]) expect(await telemetry.commitments(START_EPOCH + hour)).to.equal(ZERO_HASH);
     const again = { ...old, epoch: pen.epoch, prevReportHash: pen.prior.reportHash };
     await expect(pen.send(again)).to.be.revertedWithCustomError(telemetry, "Telemetry_WrongConfig");

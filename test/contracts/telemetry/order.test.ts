@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { network } from "hardhat";
-import { commitmentOf, filingCall, reportCall } from "../../../server/protocol/telemetry/report.ts";
+import { hashFiling, filingCall, reportCall } from "../../../server/protocol/telemetry/report.ts";
 import {
   NEVER_AT,
   HOUR_SEC,
@@ -39,10 +39,10 @@ describe("Telemetry: one epoch after the other, in time", () => {
   describe("submit", () => {
     context("given the next epoch", () => {
       it("stores one word, the hash of report, meters and time, and moves on", async () => {
-        expect(await world.telemetry.commitments(START_EPOCH - 1n)).to.equal(commitmentOf(pen.prior));
+        expect(await world.telemetry.commitments(START_EPOCH - 1n)).to.equal(hashFiling(pen.prior));
         const { filing, epoch } = await pen.file(first);
         expect(epoch).to.equal(START_EPOCH);
-        expect(await world.telemetry.commitments(epoch)).to.equal(commitmentOf(filing));
+        expect(await world.telemetry.commitments(epoch)).to.equal(hashFiling(filing));
         expect(await world.telemetry.lastEpoch()).to.equal(epoch);
         expect(await world.telemetry.reportedUntilAt()).to.equal((epoch + 1n) * HOUR_SEC);
       });
@@ -168,7 +168,7 @@ describe("Telemetry: one epoch after the other, in time", () => {
           pen.prior = wrong;
           await expect(pen.send({ ...report, prevReportHash: wrong.reportHash }))
             .to.be.revertedWithCustomError(world.telemetry, "Telemetry_WrongPrior")
-            .withArgs(START_EPOCH, commitmentOf(wrong), commitmentOf(prior));
+            .withArgs(START_EPOCH, hashFiling(wrong), hashFiling(prior));
         }
       });
     });
@@ -184,7 +184,7 @@ describe("Telemetry: one epoch after the other, in time", () => {
       await expect(tx)
         .to.emit(world.telemetry, "Skipped")
         .withArgs(epoch, Pen.hash(notice), filing.submittedAt, 0b111, hashOf(reason));
-      expect(await world.telemetry.commitments(epoch)).to.equal(commitmentOf(filing));
+      expect(await world.telemetry.commitments(epoch)).to.equal(hashFiling(filing));
       expect(await world.telemetry.skipped(epoch)).to.equal(true);
       expect(await world.telemetry.skipped(epoch - 1n)).to.equal(false);
       expect(await world.telemetry.lastEpoch()).to.equal(epoch);

@@ -17,7 +17,7 @@ import { packSignatures } from "../../../server/protocol/telemetry/quorum.ts";
 import type { DeviceHourJson, ReadingJson } from "../../../server/protocol/telemetry/reading.ts";
 import {
   buildReport,
-  commitmentOf,
+  hashFiling,
   reportDigestOf,
   reportHashOf,
   type Filing,
@@ -212,7 +212,7 @@ describe("Protocol", () => {
         await telemetry.submit(reportCall(report), filingCall(prior), packed.signerBitmap, packed.signatures);
         const submittedAt = BigInt(await networkHelpers.time.latest());
         prior = { reportHash: reportHashOf(struct, report), submittedAt, meters: report.meters };
-        expect(await telemetry.commitments(epoch)).to.equal(commitmentOf(prior));
+        expect(await telemetry.commitments(epoch)).to.equal(hashFiling(prior));
         state = summed.state;
         meters.push(unpackMeter(report.meters[0]!));
         if (epoch === START_EPOCH || epoch === START_EPOCH + 3n) {

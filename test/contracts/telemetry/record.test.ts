@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { network } from "hardhat";
-import { metersOfWords, commitmentOf, filingCall } from "../../../server/protocol/telemetry/report.ts";
+import { metersOfWords, hashFiling, filingCall } from "../../../server/protocol/telemetry/report.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import {
   NEVER_AT,
@@ -119,7 +119,7 @@ describe("Telemetry: what contracts may read", () => {
         ] as [bigint, Filing][]) {
           await expect(world.telemetry.record(at, filingCall(wrong), [0]))
             .to.be.revertedWithCustomError(world.telemetry, "Telemetry_WrongPrior")
-            .withArgs(at, commitmentOf(wrong), await world.telemetry.commitments(at));
+            .withArgs(at, hashFiling(wrong), await world.telemetry.commitments(at));
         }
       });
 
@@ -287,7 +287,7 @@ describe("Telemetry: what contracts may read", () => {
       expect(await telemetry.reportedUntilAt()).to.equal([...reports.values()].at(-1)!.report.periodEndAt);
 
       let prior: Filing = { reportHash: ZERO_HASH, submittedAt: 0n, meters: [] };
-      expect(await telemetry.commitments(opened!.args.epoch - 1n)).to.equal(commitmentOf(prior));
+      expect(await telemetry.commitments(opened!.args.epoch - 1n)).to.equal(hashFiling(prior));
       const firstEpochs = new Map<bigint, bigint>();
       for (let at = opened!.args.epoch; at <= epoch; ++at) {
         const reported = reports.get(at);
@@ -299,7 +299,7 @@ describe("Telemetry: what contracts may read", () => {
           const { skipHash, submittedAt } = skips.get(at)!;
           prior = { ...prior, reportHash: skipHash as Hex, submittedAt };
         }
-        expect(await telemetry.commitments(at)).to.equal(commitmentOf(prior));
+        expect(await telemetry.commitments(at)).to.equal(hashFiling(prior));
         expect(await telemetry.skipped(at)).to.equal(!reported);
       }
       expect(firstEpochs.size).to.equal(2);

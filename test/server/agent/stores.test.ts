@@ -15,7 +15,7 @@ import { openPrometheus, type Prometheus } from "../../../server/agent/prometheu
 import { startPulledHours } from "../../../server/agent/pulledHours.ts";
 import { openClosing } from "../../../server/base/closing.ts";
 import { messageOf } from "../../../server/base/failure.ts";
-import { ask, proxyFor } from "../../../server/base/outbound.ts";
+import { sendOutbound, proxyFor } from "../../../server/base/outbound.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { notWholeGpu } from "../../../server/protocol/hardware/modelNames.ts";
 import { readScrape, type Scrape } from "../../../server/protocol/telemetry/scrape.ts";
@@ -326,9 +326,9 @@ describe("a store of metrics", () => {
           .to.contain("the proxy answered with status 407")
           .and.not.contain("sesame");
         status = undefined;
-        expect(await ask(new URL(url), { ...allowed, timeoutMs: 50, limitBytes: 100 }).catch(messageOf)).to.contain(
-          "HTTPS_PROXY",
-        );
+        expect(
+          await sendOutbound(new URL(url), { ...allowed, timeoutMs: 50, limitBytes: 100 }).catch(messageOf),
+        ).to.contain("HTTPS_PROXY");
       } finally {
         process.env = env;
       }

@@ -10,7 +10,7 @@ import { MAX_OPEN_COUNT } from "../../../server/api/peerListener.ts";
 import { RELAY_HEADER, type Relay } from "../../../server/api/peerRelay.ts";
 import { openClosing } from "../../../server/base/closing.ts";
 import { codeOf, messageOf } from "../../../server/base/failure.ts";
-import { ask } from "../../../server/base/outbound.ts";
+import { sendOutbound } from "../../../server/base/outbound.ts";
 import { peerClient } from "../../../server/oracle/peerClient.ts";
 import { RENEW_MS, TOKEN_HEADER, tokenCheck, tokenSigner } from "../../../server/oracle/peerToken.ts";
 import { ZERO_BYTES32, type Hex } from "../../../server/protocol/bytes.ts";
@@ -169,7 +169,7 @@ describe("an oracle's ports", () => {
     const { url } = await start({ relaySecret: "secret" });
     const front = await publicPort({ url, secret: "secret" });
     closing.add(setGlobalProxyFromEnv({ HTTP_PROXY: proxy.url }));
-    const { status } = await ask(new URL("/peer/v1/inventory/1", front), {
+    const { status } = await sendOutbound(new URL("/peer/v1/inventory/1", front), {
       timeoutMs,
       limitBytes: 1000,
       isPrivateAllowed: true,

@@ -11,7 +11,7 @@ import { Command } from "commander";
 
 import { openQuery } from "../../../server/agent/prometheusQuery.ts";
 import { Failure, messageOf } from "../../../server/base/failure.ts";
-import { ask } from "../../../server/base/outbound.ts";
+import { sendOutbound } from "../../../server/base/outbound.ts";
 import { connectChain } from "../../../server/chain/provider.ts";
 import { mailRecipient } from "../../../server/notify/mail.ts";
 import { askPeer } from "../../../server/oracle/peerRequest.ts";
@@ -54,14 +54,16 @@ describe("a certificate that is refused", () => {
     const url = await serve("IP:127.0.0.1");
     const faults = await Promise.all(
       [
-        ask(url, LIMITS),
+        sendOutbound(url, LIMITS),
         connectChain(url.href, 84_532, { attemptCount: 1 }),
         askPeer({ base: url.origin, path: "keys", signal: AbortSignal.timeout(LIMITS.timeoutMs) }),
         openQuery({ url: url.href })("up", { time: 0 }),
       ].map(faultOf),
     );
     for (const fault of faults) expect(fault).to.match(/set NODE_EXTRA_CA_CERTS.*a public one$/);
-    expect(await faultOf(ask(url, { ...LIMITS, tls: { ca: read("other.pem") } }))).to.contain("the given file");
+    expect(await faultOf(sendOutbound(url, { ...LIMITS, tls: { ca: read("other.pem") } }))).to.contain(
+      "the given file",
+    );
   });
 
   it("by a mail server gets it too", async () => {
@@ -103,7 +105,7 @@ describe("a certificate that is refused", () => {
       ["IP:127.0.0.1", "-startdate 20900101000000Z -enddate 20910101000000Z", /not valid yet; check .* clock/],
       ["DNS:other.invalid", undefined, /for another name/],
     ] as const) {
-      const fault = await faultOf(ask(await serve(name, dates), { ...LIMITS, tls: { ca: read("ca.pem") } }));
+      const fault = await faultOf(sendOutbound(await serve(name, dates), { ...LIMITS, tls: { ca: read("ca.pem") } }));
       expect(fault).to.match(remedy).and.not.contain("NODE_EXTRA_CA_CERTS");
     }
   });

@@ -8,7 +8,7 @@ import { contractsAt } from "../../../server/protocol/contracts.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import { identifiedLeaf, identityRootOf } from "../../../server/protocol/telemetry/identityTree.ts";
-import { commitmentOf, meterWordsOf } from "../../../server/protocol/telemetry/report.ts";
+import { hashFiling, meterWordsOf } from "../../../server/protocol/telemetry/report.ts";
 import { Disputes__factory } from "../../../types/factories/bond/Disputes__factory.ts";
 import { COST, deployBonds, ethers, LOT_BOND, networkHelpers } from "../../contracts/bondsWorld.ts";
 import { MODEL, hashOf, idle, pack } from "../../contracts/reports.ts";
@@ -86,7 +86,7 @@ describe("the keeper and bonds", () => {
     const submittedAt = BigInt(await networkHelpers.time.latest());
     const filing = { reportHash: hashOf("report"), meters: [pack(idle(4n))], submittedAt };
     const epoch = submittedAt / 3600n;
-    await w.windows.file(epoch, commitmentOf(filing));
+    await w.windows.file(epoch, hashFiling(filing));
     await w.disputes
       .connect(w.stranger)
       .dispute(4, epoch, filing.reportHash, meterWordsOf(filing.meters), 0, submittedAt, id("evidence"));

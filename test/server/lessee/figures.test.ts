@@ -4,7 +4,7 @@ import { expect } from "chai";
 import { ZeroHash } from "ethers";
 
 import type { ActionContext } from "../../../server/actions/action.ts";
-import { commitmentOf, paymentLines } from "../../../server/actions/lessee/commitment.ts";
+import { computeLeaseCommitment, paymentLines } from "../../../server/actions/lessee/commitment.ts";
 import { profilePlan } from "../../../server/actions/profile.ts";
 import { invoicePdf } from "../../../server/api/papers/invoicePdf.ts";
 import type { NumberedInvoice } from "../../../server/schemas/invoices.ts";
@@ -26,7 +26,7 @@ describe("a lessee's commitment", () => {
     if (Array.isArray(terms)) throw new Error(JSON.stringify(terms));
     return terms;
   };
-  const commitment = (fields: Partial<DraftFields>) => commitmentOf(termsWith(fields), 2);
+  const commitment = (fields: Partial<DraftFields>) => computeLeaseCommitment(termsWith(fields), 2);
 
   it("begins with the rent of any pricing, the payment at the start and the deposit", () => {
     const lines = (fields: Partial<DraftFields>) =>

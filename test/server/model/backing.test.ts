@@ -1,6 +1,12 @@
 import { expect } from "chai";
 
-import { commitmentOf, coverOf, knownSum, leasesAhead, stakeOf } from "../../../server/model/backing.ts";
+import {
+  findCommittedTerm,
+  compareDebtWithSale,
+  knownSum,
+  leasesAhead,
+  stakeOf,
+} from "../../../server/model/backing.ts";
 import { DAY_SEC, WAD } from "../../../server/protocol/units.ts";
 
 describe("the limits of what stands behind a facility's shares", () => {
@@ -10,8 +16,10 @@ describe("the limits of what stands behind a facility's shares", () => {
 
   it("calls the commitment short if debt outlasts its last payout, unless a purchase repays that debt", () => {
     const isShort = (sec: bigint, debtAssets = 1n, kind?: string) =>
-      commitmentOf([leaseOf(1n, UNTIL_AT, kind)], [{ debtAssets }, { at: UNTIL_AT + 62n * DAY_SEC + sec }] as never)
-        .isShort;
+      findCommittedTerm([leaseOf(1n, UNTIL_AT, kind)], [
+        { debtAssets },
+        { at: UNTIL_AT + 62n * DAY_SEC + sec },
+      ] as never).isShort;
     expect([isShort(0n), isShort(1n), isShort(1n, 0n), isShort(1n, 1n, "purchase")]).to.deep.equal([
       false,
       true,
@@ -21,7 +29,7 @@ describe("the limits of what stands behind a facility's shares", () => {
   });
 
   it("counts only rent that is committed to within a month of the largest lease", () => {
-    const partBps = (untilAt: bigint | null) => commitmentOf([leaseOf(3n), leaseOf(1n, untilAt)], []).partBps;
+    const partBps = (untilAt: bigint | null) => findCommittedTerm([leaseOf(3n), leaseOf(1n, untilAt)], []).partBps;
     const monthAt = UNTIL_AT - 31n * DAY_SEC;
     expect([monthAt + 1n, monthAt, null].map(partBps)).to.deep.equal([10_000, 7_500, 7_500]);
   });
@@ -63,7 +71,7 @@ describe("the limits of what stands behind a facility's shares", () => {
       return { at: "0", classOwedAssets, bookAssets: "99", saleAssets: "40", reserveAssets: "5" };
     };
     const course = [pointOf("30", "20", "9"), pointOf("10", "20", "9"), pointOf("0", "0", "9"), pointOf("0", "0", "0")];
-    const gaps = coverOf({ course } as never, { classIndex: 1 } as never).map(({ gapAssets }) => gapAssets);
+    const gaps = compareDebtWithSale({ course } as never, { classIndex: 1 } as never).map(({ gapAssets }) => gapAssets);
     expect(gaps).to.deep.equal([5n, 0n, 0n]);
   });
 

@@ -7,7 +7,7 @@ import { assumptionWarningsIn, dealIn } from "../../../server/model/deal/applica
 import { staleWarningsOf, withoutAssumptions } from "../../../server/model/deal/assumptions.ts";
 import { reviewOf } from "../../../server/model/deal/review.ts";
 import { checkDeal, parseDeal } from "../../../server/model/dealFile.ts";
-import { cashAssets, moneyOf } from "../../../server/model/facility.ts";
+import { cashAssets, sumReceipts } from "../../../server/model/facility.ts";
 import { caseOf, onSchedule } from "../../../server/model/risk/cases.ts";
 import { leadCourse, randomCourse, type Course } from "../../../server/model/risk/course.ts";
 import { economyOf } from "../../../server/model/risk/economy.ts";
@@ -304,7 +304,7 @@ describe("the usual terms of a loan", () => {
       const { facility, flows, happenings } = path;
       const reserve = Number(start.facility.reserveAssets);
       const released = totalOf(happenings.map(({ kind, amount }) => (kind === "released" ? amount : 0)));
-      const cameIn = reserve + Number(moneyOf(facility.rents)) + salesOf(path) + released + start.upfrontFees;
+      const cameIn = reserve + Number(sumReceipts(facility.rents)) + salesOf(path) + released + start.upfrontFees;
       // A loan's operator is paid its fee, and its flows count again what the bills leave of that.
       const spare = totalOf(dates.map(({ rent, net, bills }) => (file.ownership === "loan" ? rent - net - bills : 0)));
       const wentOut =

@@ -3,12 +3,12 @@ import { expect } from "chai";
 import { PRICE_SCALE } from "../../../server/model/market.ts";
 import { riskNotices, type Loan } from "../../../server/notify/loanWording.ts";
 import type { PriceOutlook } from "../../../server/notify/priceFalls.ts";
-import { moneyOf } from "../../../server/notify/wording.ts";
+import { createAmountFormatter } from "../../../server/notify/wording.ts";
 import { WAD } from "../../../server/protocol/units.ts";
 
 // A loan against 1,000,000 shares at an LLTV of 50 %.
 
-const PLACE = { id: "0x01", symbol: "A", money: moneyOf(0, "tUSD"), decimalCount: 0 };
+const PLACE = { id: "0x01", symbol: "A", money: createAmountFormatter(0, "tUSD"), decimalCount: 0 };
 const priceOf = (percent: number) => (PRICE_SCALE * BigInt(percent)) / 100n;
 const outlookOf = (percent: number, key?: string): PriceOutlook => ({
   barePrice: priceOf(percent),

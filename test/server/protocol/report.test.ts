@@ -8,7 +8,7 @@ import { packSignatures, quorumCount, signerIndexOf } from "../../../server/prot
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import {
   buildReport,
-  commitmentOf,
+  hashFiling,
   configDigestOf,
   meterWordsOf,
   metersHashOf,
@@ -47,7 +47,7 @@ describe("protocol report", () => {
         expect(reportDigestOf(struct, domain, report)).to.equal(digest);
         expect(metersHashOf(report.meters)).to.equal(metersHash);
         const filing = { reportHash, submittedAt: BigInt(submittedAt), meters: report.meters };
-        expect(commitmentOf(filing)).to.equal(commitment);
+        expect(hashFiling(filing)).to.equal(commitment);
       });
     }
     it("a configuration has the expected digest, which depends on each of its parts", () => {

@@ -1,7 +1,13 @@
 import { expect } from "chai";
 import { MaxUint256 } from "ethers";
 
-import { backingOf, commitmentOf, coverOf, leasesAhead, stakeOf } from "../../../server/model/backing.ts";
+import {
+  backingOf,
+  findCommittedTerm,
+  compareDebtWithSale,
+  leasesAhead,
+  stakeOf,
+} from "../../../server/model/backing.ts";
 import { resultsOf } from "../../../server/model/buying.ts";
 import { SALE_SEC } from "../../../server/model/premises.ts";
 import { sum } from "../../../server/protocol/bigints.ts";
@@ -55,9 +61,9 @@ describe("what stands behind a facility's shares", () => {
     const { facility, outcomes } = pledges;
     const backing = backingOf(pledges);
     const leases = leasesAhead(pledges, backing.lots, () => null);
-    const cover = coverOf(outcomes, facility.classes.at(-1)!);
+    const cover = compareDebtWithSale(outcomes, facility.classes.at(-1)!);
     const stop = (name: Stop["scenario"]) => outcomes.stops!.find(({ scenario }) => scenario === name)!;
-    return { pledges, facility, outcomes, backing, leases, cover, stop, commitment: commitmentOf(leases, cover) };
+    return { pledges, facility, outcomes, backing, leases, cover, stop, commitment: findCommittedTerm(leases, cover) };
   }
 
   /** Invoices the month that ended on the 2nd, and lets the lessee pay it. */
@@ -84,7 +90,7 @@ describe("what stands behind a facility's shares", () => {
 
         const seniors = facility.classes.slice(0, -1);
         const owed = await Promise.all(seniors.map(({ classIndex }) => five.facilityOf(kind).owedAssets(classIndex)));
-        expect(coverOf(outcomes, seniors[0]!)[0]!.debtAssets).to.equal(owed[0]);
+        expect(compareDebtWithSale(outcomes, seniors[0]!)[0]!.debtAssets).to.equal(owed[0]);
         expect(cover[0]).to.include({
           debtAssets: sum(owed),
           bookAssets: backing.bookAssets,
@@ -113,7 +119,7 @@ describe("what stands behind a facility's shares", () => {
       expect(commitment).to.include({ untilAt: endAt, isShort: false, usedAssets: null, partBps: null });
       expect(stop("Leaving").feeAssets).to.equal(String(way.cutAssets));
       const withUse = (assets: bigint) =>
-        commitmentOf(
+        findCommittedTerm(
           leasesAhead(pledges, backing.lots, () => assets),
           cover,
         );

@@ -13,7 +13,7 @@ import type { Json } from "../../../server/protocol/eventJson.ts";
 import { ledgersOf } from "../../../server/readmodel/account/portfolio.ts";
 import { paymentsOf, transfersOf } from "../../../server/readmodel/account/transfers.ts";
 import { arrearsOf, changesOf } from "../../../server/readmodel/facility/arrears.ts";
-import { coverOf } from "../../../server/readmodel/facility/facilities.ts";
+import { computeTrailingDscr } from "../../../server/readmodel/facility/facilities.ts";
 import { calendarOf } from "../../../server/readmodel/facility/payments.ts";
 import { yieldsOf } from "../../../server/readmodel/facility/values.ts";
 import { earnedBetween } from "../../../server/readmodel/markets/vaultOutlook.ts";
@@ -86,9 +86,9 @@ describe("debt service coverage", () => {
   const covers = [150n, 90n, 120n, 300n].map((net) => ({ net, service: 100n }));
 
   it("is that of the dates so far, until the covenant's dates are full", () => {
-    expect(coverOf({ covers: [] }, 3)).to.equal(null);
-    expect(coverOf({ covers: covers.slice(0, 2) }, 3)).to.include({ paymentCount: 2, ratioBps: 12_000 });
-    expect(coverOf({ covers }, 3)).to.deep.equal({
+    expect(computeTrailingDscr({ covers: [] }, 3)).to.equal(null);
+    expect(computeTrailingDscr({ covers: covers.slice(0, 2) }, 3)).to.include({ paymentCount: 2, ratioBps: 12_000 });
+    expect(computeTrailingDscr({ covers }, 3)).to.deep.equal({
       paymentCount: 3,
       netAssets: "510",
       serviceAssets: "300",

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { expect } from "chai";
 import { MaxUint256 } from "ethers";
 
-import { moneyOf } from "../../../server/api/papers/report/money.ts";
+import { summarizeMoney } from "../../../server/api/papers/report/money.ts";
 import { sum } from "../../../server/protocol/bigints.ts";
 import { send, sendAppraisal } from "../../../server/protocol/contracts.ts";
 import { WAD } from "../../../server/protocol/units.ts";
@@ -120,7 +120,7 @@ describe("the monthly report's paper, beside the contracts", () => {
       let closing: bigint[] | undefined;
       for (const month of kind === "default" ? [...MONTHS, "2027-04"] : MONTHS) {
         const facts = await factsOf(kind, month);
-        const { accounts, tranches, waterfalls, cash } = moneyOf(facts);
+        const { accounts, tranches, waterfalls, cash } = summarizeMoney(facts);
         const rows = [...Object.values(accounts), ...tranches.map(({ whole }) => whole)];
         if (closing)
           expect(

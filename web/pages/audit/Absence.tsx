@@ -1,7 +1,7 @@
 import { verifyAbsence } from "../../../server/protocol/telemetry/proof.ts";
 import type { ProofEvidence } from "../../../server/audit/proofSteps.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
-import { ask } from "../../api/api.tsx";
+import { fetchAnswer } from "../../api/api.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
@@ -26,7 +26,7 @@ export function Absence({ params, reportOf, source }: AbsenceProps) {
   const { epoch, lotId } = params;
   const deviceIndex = Number(params.deviceIndex);
   const checked = useComputed(["absence", params, source], async () => {
-    const proof = await ask("/v1/epochs/:epoch/lots/:lotId/devices/:deviceIndex/absence", { params });
+    const proof = await fetchAnswer("/v1/epochs/:epoch/lots/:lotId/devices/:deviceIndex/absence", { params });
     const { report, standing } = await reportOf({ ...proof, epoch });
     if (report === undefined && standing !== null) return { proof, isOpen: true };
     try {

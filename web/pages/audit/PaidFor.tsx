@@ -1,7 +1,7 @@
 import { Text } from "@mantine/core";
 import { Link, useSearchParams } from "wouter";
 import { shownName } from "../../../server/wording/givenNames.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { amountText, timeText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useSentence } from "../../signs.tsx";
@@ -15,8 +15,8 @@ export function PaidFor({ lotId, epoch }: { lotId: string; epoch: string }) {
   const [asked] = useSearchParams();
   const [address, paymentIndex] = [asked.get("facility"), asked.get("date")];
   const route = address === null || paymentIndex === null ? null : { params: { address, paymentIndex } };
-  const facility = useAnswer("/v1/facilities/:address", route).data;
-  const flow = useAnswer("/v1/facilities/:address/payments/:paymentIndex/flow", route).data;
+  const facility = useApiQuery("/v1/facilities/:address", route).data;
+  const flow = useApiQuery("/v1/facilities/:address/payments/:paymentIndex/flow", route).data;
   const rent = flow?.sources.find((source) => source.lotId === lotId && source.epoch === epoch);
   if (facility === undefined || flow === undefined || rent === undefined) return null;
   const amount = sentence(`${amountText(rent.assets, facility.assetDecimalCount, language)} ${facility.assetSymbol}`);

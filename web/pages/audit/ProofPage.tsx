@@ -6,7 +6,7 @@ import { DeviceProofSchema, requireForm, type DeviceProof } from "../../../serve
 import { readProofFile, type ProofOrigin } from "../../../server/audit/proofFile.ts";
 import { proveHour, type ProofEvidence } from "../../../server/audit/proofSteps.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -41,7 +41,7 @@ export default function ProofPage() {
   const [facts, setFacts] = useState(NO_FACTS);
   const [isAwaited, setAwaited] = useState(false);
   const { wallet } = useWallet();
-  const deployment = useAnswer("/v1/deployment").data;
+  const deployment = useApiQuery("/v1/deployment").data;
   const read = useMemo(() => readText(text), [text]);
   const ownOrigin: ProofOrigin | undefined = deployment && {
     chainId: deployment.chainId,

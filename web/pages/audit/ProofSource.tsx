@@ -7,7 +7,7 @@ import type { DeviceProof } from "../../../server/protocol/telemetry/proof.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import { isSealed } from "../../../server/protocol/telemetry/reading.ts";
 import { proofFileText, type ProofOrigin } from "../../../server/audit/proofFile.ts";
-import { ApiProblem, ask, useAnswer } from "../../api/api.tsx";
+import { ApiProblem, fetchAnswer, useApiQuery } from "../../api/api.tsx";
 import { FileChooser } from "../../components/FileChooser.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
@@ -101,9 +101,9 @@ function PickHour({ onProof, onAwaited, origin }: PickHourProps) {
   const words = useWords(proofWords);
   const { language } = useLanguage();
   const optionOf = useLotOption();
-  const listed = useAnswer("/v1/lots", { query: { isCounted: "true", limit: SUGGESTED_COUNT } });
+  const listed = useApiQuery("/v1/lots", { query: { isCounted: "true", limit: SUGGESTED_COUNT } });
   const lots = listed.data?.items ?? [];
-  const lastEpoch = useAnswer("/v1/summary").data?.lastEpoch ?? null;
+  const lastEpoch = useApiQuery("/v1/summary").data?.lastEpoch ?? null;
   const [asked] = useSearchParams();
   const askedEpoch = /^\d{1,7}$/.exec(asked.get("epoch") ?? "")?.[0];
   const [chosenLot, setLot] = useState(asked.get("lot"));
@@ -112,7 +112,7 @@ function PickHour({ onProof, onAwaited, origin }: PickHourProps) {
   const [failure, setFailure] = useState("");
   const [isGetting, setGetting] = useState(false);
   const lotId = chosenLot ?? (lots.find(({ evidenceClass }) => evidenceClass > 0) ?? lots[0])?.lotId ?? "";
-  const { data: lot, isLoading: isLotLoading } = useAnswer(
+  const { data: lot, isLoading: isLotLoading } = useApiQuery(
     "/v1/lots/:lotId",
     lotId === "" ? null : { params: { lotId } },
   );
@@ -225,7 +225,7 @@ function PickHour({ onProof, onAwaited, origin }: PickHourProps) {
 /** A GPU of a lot that reported, found without the lot's identities: it precedes the empty place after the lot's end. */
 async function lastReported(epoch: string, { lotId, gpuCount }: LotDetail): Promise<string | undefined> {
   const params = { epoch, lotId, deviceIndex: String(gpuCount) };
-  const { below } = await ask("/v1/epochs/:epoch/lots/:lotId/devices/:deviceIndex/absence", { params });
+  const { below } = await fetchAnswer("/v1/epochs/:epoch/lots/:lotId/devices/:deviceIndex/absence", { params });
   return below?.leaf.lotId === lotId ? below.leaf.device.deviceId : undefined;
 }
 
@@ -245,7 +245,8 @@ async function exampleOf(epoch: string, names: readonly string[]) {
 
 /** The proof of a board's hour. Reports name a board only as it is registered, so its other names are looked up. */
 async function proofOf(epoch: string, anchor: string, lotId: string | undefined): Promise<DeviceProof> {
-  const under = (deviceId: string) => ask("/v1/epochs/:epoch/devices/:deviceId/proof", { params: { epoch, deviceId } });
+  const under = (deviceId: string) =>
+    fetchAnswer("/v1/epochs/:epoch/devices/:deviceId/proof", { params: { epoch, deviceId } });
   try {
     return await under(anchor);
   } catch (error) {

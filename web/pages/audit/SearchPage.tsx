@@ -1,6 +1,6 @@
 import { useEffect, useRef } from "react";
 import { useLocation, useSearchParams } from "wouter";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Answered } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
@@ -16,7 +16,7 @@ export default function SearchPage() {
   const [path] = useLocation();
   const [link] = useSearchParams();
   const [lotId, anchor] = [link.get("lot") || undefined, link.get("anchor")?.toLowerCase() || undefined];
-  const search = useAnswer("/v1/search/identity/:anchor", anchor === undefined ? null : { params: { anchor } });
+  const search = useApiQuery("/v1/search/identity/:anchor", anchor === undefined ? null : { params: { anchor } });
 
   // The shell does this only for another path, but here another query is another page too.
   const shown = useRef(link.toString());

@@ -7,7 +7,7 @@ import { OPINIONS, type Opinion } from "../../../server/protocol/auditStatement.
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
-import { ask, useAnswer, useWholeList } from "../../api/api.tsx";
+import { fetchAnswer, useApiQuery, useWholeList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { countText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
@@ -20,9 +20,9 @@ import { areTooLarge, invoiceFilesOf, InvoicesField } from "./InvoicesField.tsx"
 export function StatementForm() {
   const words = useWords(recordsWords);
   const { language } = useLanguage();
-  const deployment = useAnswer("/v1/deployment").data;
+  const deployment = useApiQuery("/v1/deployment").data;
   const facilities = useWholeList("/v1/facilities", "after", { query: { limit: 200 } }).data ?? [];
-  const lastEpoch = useAnswer("/v1/summary").data?.lastEpoch ?? null;
+  const lastEpoch = useApiQuery("/v1/summary").data?.lastEpoch ?? null;
   const [chosen, setSubject] = useState<string | null>(null);
   const [from, setFrom] = useInputState("");
   const [to, setTo] = useInputState("");
@@ -54,7 +54,7 @@ export function StatementForm() {
     const files = await invoiceFilesOf(invoices);
     const text =
       files === undefined ? findings : await findingsWithCosts(context, { subject, opinion, findings }, files);
-    const head = await found(ask("/v1/epochs/:epoch", { params: { epoch: String(epochIn(toHour)) } }));
+    const head = await found(fetchAnswer("/v1/epochs/:epoch", { params: { epoch: String(epochIn(toHour)) } }));
     return await planStatement(context, {
       subject,
       subjectName: subjects.find(({ value }) => value === subject)?.label ?? subject,

@@ -2,7 +2,7 @@ import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { useSearchParams } from "wouter";
 import type { LotDetail } from "../../../server/schemas/api.ts";
 import { allItems } from "../../../server/audit/servedLots.ts";
-import { API_KEY, ask, problemOf, type Answer } from "../../api/api.tsx";
+import { API_KEY, fetchAnswer, problemOf, type Answer } from "../../api/api.tsx";
 import { found, readPath } from "./evidence.ts";
 
 /**
@@ -44,8 +44,8 @@ export function useLiveLots(): Answer<LotDetail[]> {
   return useComputed([API_KEY, "live lots", lotId], async () => {
     const [counted, waiting, asked] = await Promise.all([
       allItems<LotDetail>(readPath, "/v1/lots?isRetired=false&isCounted=true"),
-      ask("/v1/lots", { query: { isRetired: "false", isCounted: "false", limit: MAX_UNATTESTED_COUNT } }),
-      lotId === undefined ? undefined : found(ask("/v1/lots/:lotId", { params: { lotId } })),
+      fetchAnswer("/v1/lots", { query: { isRetired: "false", isCounted: "false", limit: MAX_UNATTESTED_COUNT } }),
+      lotId === undefined ? undefined : found(fetchAnswer("/v1/lots/:lotId", { params: { lotId } })),
     ]);
     const lots = [...counted, ...waiting.items, ...(asked?.isRetired === false ? [asked] : [])];
     return [...new Map(lots.map((lot) => [lot.lotId, lot])).values()].sort((a, b) => Number(a.lotId) - Number(b.lotId));

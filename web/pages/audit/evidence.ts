@@ -8,7 +8,7 @@ import type { ProofOrigin } from "../../../server/audit/proofFile.ts";
 import type { ProofEvidence } from "../../../server/audit/proofSteps.ts";
 import { readingDomain } from "../../../server/protocol/telemetry/reading.ts";
 import { servedBoards, type ReadPath } from "../../../server/audit/servedLots.ts";
-import { ApiProblem, ask, askFile } from "../../api/api.tsx";
+import { ApiProblem, fetchAnswer, askFile } from "../../api/api.tsx";
 
 // The facts that a proof is compared with: what the API says about the chain, or what the visitor read there and typed
 // in.
@@ -40,7 +40,7 @@ export type NamedReport = Record<"epoch" | "reportHash" | "transactionHash", str
 
 /** What the API says about a report; nothing if it lacks the hour. */
 export async function reportOfApi({ epoch, reportHash }: NamedReport): Promise<ProofEvidence> {
-  const detail = await found(ask("/v1/epochs/:epoch", { params: { epoch } }));
+  const detail = await found(fetchAnswer("/v1/epochs/:epoch", { params: { epoch } }));
   if (detail === undefined) return {};
   if (detail.report === null) return { standing: null };
   const state = detail.state === "Final" ? "Final" : "Submitted";
@@ -60,7 +60,7 @@ export async function evidenceOfApi(
   const [filed, node, lot] = await Promise.all([
     reportOfApi({ ...proof, epoch }),
     nodeOf(nodeId),
-    found(ask("/v1/lots/:lotId", { params: { lotId } })),
+    found(fetchAnswer("/v1/lots/:lotId", { params: { lotId } })),
   ]);
   const hasHour = filed.standing !== undefined;
   const isRead = hasHour && lot !== undefined && lot.gpuCount <= mostGpuCount;
@@ -118,7 +118,7 @@ export async function found<T>(asked: Promise<T>): Promise<T | undefined> {
 
 async function nodeOf(nodeId: string): Promise<{ x: Hex; y: Hex } | null | undefined> {
   const after = String(BigInt(nodeId) - 1n);
-  const page = await found(ask("/v1/nodes", { query: { after, limit: 1 } }));
+  const page = await found(fetchAnswer("/v1/nodes", { query: { after, limit: 1 } }));
   if (page === undefined) return undefined;
   const node = page.items.find((one) => one.nodeId === nodeId);
   return node === undefined ? null : { x: node.publicX as Hex, y: node.publicY as Hex };
@@ -126,7 +126,7 @@ async function nodeOf(nodeId: string): Promise<{ x: Hex; y: Hex } | null | undef
 
 /** The identity root that the lot had in an hour. */
 async function rootOf({ lotId, identityRoot }: LotDetail, anchor: Hex, epoch: bigint): Promise<Hex> {
-  const search = await found(ask("/v1/search/identity/:anchor", { params: { anchor } }));
+  const search = await found(fetchAnswer("/v1/search/identity/:anchor", { params: { anchor } }));
   const endAt = (epoch + 1n) * 3600n;
   const place = search?.places.find(
     (one) =>
@@ -140,7 +140,7 @@ async function rootOf({ lotId, identityRoot }: LotDetail, anchor: Hex, epoch: bi
  * there is none.
  */
 export async function registeredAnchor(lotId: string, anchor: string): Promise<string | undefined> {
-  const search = await found(ask("/v1/search/identity/:anchor", { params: { anchor } }));
+  const search = await found(fetchAnswer("/v1/search/identity/:anchor", { params: { anchor } }));
   return search?.claims.find((one) => one.lotId === lotId && one.saidByLotIds.includes(lotId))?.anchor;
 }
 
@@ -150,7 +150,7 @@ async function nodeKeys(lotId: string, proof: DeviceProof): Promise<Map<bigint, 
   let after: string | null = null;
   do {
     const query: Record<string, string | number> = { lotId, limit: 200, ...(after !== null && { after }) };
-    const page = await found(ask("/v1/nodes", { query }));
+    const page = await found(fetchAnswer("/v1/nodes", { query }));
     nodes.push(...(page?.items ?? []));
     after = page?.next ?? null;
   } while (after !== null);

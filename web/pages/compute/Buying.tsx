@@ -5,7 +5,7 @@ import { BUY, spotPlan, type Purchase } from "../../../server/actions/compute/bu
 import { RENT, rentPlan } from "../../../server/actions/compute/renting.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { KeyField, useKey } from "../../parts/compute/fields.tsx";
 import { useFormatter } from "../../parts/compute/formatter.tsx";
 import { AllocationLink } from "../../parts/compute/delivery.tsx";
@@ -32,7 +32,7 @@ export function Buying({ purchases, isHosted, children }: BuyingProps) {
   );
   // A single allocation's page opens as soon as the API knows it.
   const only = allocationIds.length === 1 ? { params: { allocationId: String(allocationIds[0]) } } : null;
-  const rented = useAnswer("/v1/compute/allocations/:allocationId", only).data;
+  const rented = useApiQuery("/v1/compute/allocations/:allocationId", only).data;
   if (rented !== undefined) return <Redirect to={`/compute/allocations/${rented.allocationId}`} />;
   const seriesIds = [...new Set(purchases.map(({ series }) => series.seriesId))];
   return (

@@ -1,7 +1,7 @@
 import { Checkbox, NativeSelect } from "@mantine/core";
 import { useInputState } from "@mantine/hooks";
 import { useState } from "react";
-import { useAnswer, useList } from "../../api/api.tsx";
+import { useApiQuery, useList } from "../../api/api.tsx";
 import { IfOpen } from "../../components/IfOpen.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -17,8 +17,8 @@ import { InMarket } from "../../parts/compute/formatter.tsx";
 /** The compute market for buyers: the matching, the series on offer, and prices. */
 export default function ComputePage() {
   const words = useWords(computeWords);
-  const models = useAnswer("/v1/models", { query: { limit: 200 } });
-  const newest = useAnswer("/v1/compute/series", { query: { isOpen: "true", limit: 1 } });
+  const models = useApiQuery("/v1/models", { query: { limit: 200 } });
+  const newest = useApiQuery("/v1/compute/series", { query: { isOpen: "true", limit: 1 } });
   const [chosen, choose] = useState<string>();
   const items = models.data?.items ?? [];
   const first = newest.data?.items[0]?.grade.modelId ?? items.toSorted((a, b) => b.lotCount - a.lotCount)[0]?.modelId;

@@ -10,7 +10,7 @@ import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import { BPS } from "../../../server/protocol/units.ts";
 import { countryCodesOf } from "../../../server/wording/countries.ts";
 import { typedCount } from "../../../server/wording/typedAmount.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Fold } from "../../components/Fold.tsx";
@@ -80,7 +80,7 @@ export function FindPart({ model, allowsSilent }: { model: string; allowsSilent:
   };
   const typed = isComplete ? JSON.stringify(query) : "";
   const [asked] = useDebouncedValue(typed, TYPING_MS);
-  const answer = useAnswer("/v1/compute/match", asked === "" ? null : { query: JSON.parse(asked) as Query });
+  const answer = useApiQuery("/v1/compute/match", asked === "" ? null : { query: JSON.parse(asked) as Query });
   const match = asked === typed ? answer.data : undefined;
   // If single GPUs are not on offer, the form starts with the smallest host. A count that was given is never changed.
   const [mayPropose, setMayPropose] = useState(!search.has("gpus"));

@@ -1,4 +1,4 @@
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Answered, Loading } from "../../components/States.tsx";
@@ -8,7 +8,7 @@ import { facilityWords } from "../../parts/servicing/facilityWords.ts";
 /** The contracts whose code a facility and its tokens run. A block explorer may show no source for a clone itself. */
 export function CodeFigures({ address }: { address: string }) {
   const words = useWords(facilityWords).code;
-  const answer = useAnswer("/v1/facilities/:address/implementations", { params: { address } });
+  const answer = useApiQuery("/v1/facilities/:address/implementations", { params: { address } });
   return (
     <Answered of={answer} loading={<Loading lineCount={2} />}>
       {({ facilityImplementation, classTokenImplementation }) => (

@@ -1,7 +1,7 @@
 import { BPS } from "../../../server/protocol/units.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import { coverLimitText, coverText, percentExactText } from "../../../server/wording/ratios.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Hint } from "../../components/Hint.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -23,7 +23,7 @@ interface Test {
 export function CovenantsSection({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
   const { language } = useLanguage();
-  const value = useAnswer("/v1/facilities/:address/value", { params: { address: facility.address } }).data;
+  const value = useApiQuery("/v1/facilities/:address/value", { params: { address: facility.address } }).data;
   const { covenants, cover, dscrBps, coverageBps } = facility;
   const ltvBps = value?.computedAt === null ? null : (value?.ltvBps ?? null);
   const percent = (bps: number | null) => (bps === null ? "—" : percentText(bps, language));

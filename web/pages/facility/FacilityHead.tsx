@@ -4,7 +4,7 @@ import type { Facility } from "../../../server/schemas/api.ts";
 import { countryName } from "../../../server/wording/countries.ts";
 import { shownName } from "../../../server/wording/givenNames.ts";
 import { coverLimitText, percentExactText, percentUpText } from "../../../server/wording/ratios.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { StateBadge } from "../../components/Badges.tsx";
 import { DealKind } from "../../components/DealKind.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
@@ -15,7 +15,7 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { useSigns } from "../../signs.tsx";
 import { facilityWords } from "../../parts/servicing/facilityWords.ts";
 import { hardwareWords } from "./hardware/hardwareWords.ts";
-import { coverageOf, hasValue, moneyOf, type Facts } from "../../parts/tranche/explained.ts";
+import { coverageOf, hasValue, createTokenFormatter, type Facts } from "../../parts/tranche/explained.ts";
 import { hasEnded } from "./offer/stack.ts";
 
 /** A facility's name and state, what it finances, and its key figures. */
@@ -24,8 +24,8 @@ export function FacilityHead({ facility }: { facility: Facility }) {
   const { language } = useLanguage();
   const signs = useSigns();
   const { address, state, arrears, unwoundAt } = facility;
-  const value = useAnswer("/v1/facilities/:address/value", { params: { address } }).data;
-  const pool = useAnswer("/v1/facilities/:address/pool", { params: { address } }).data;
+  const value = useApiQuery("/v1/facilities/:address/value", { params: { address } }).data;
+  const pool = useApiQuery("/v1/facilities/:address/pool", { params: { address } }).data;
   const { countries = [], models = [] } = pool ?? {};
   const place =
     countries.length > 2
@@ -63,7 +63,7 @@ function Ratios({ facts }: { facts: Facts }) {
   if (facility.state === "Raising")
     return (
       <Figures>
-        <Figure label={words.raised} note={words.target(moneyOf(facts)(sum(targets)))}>
+        <Figure label={words.raised} note={words.target(createTokenFormatter(facts)(sum(targets)))}>
           <Money assets={facility.escrowAssets} isShort />
         </Figure>
         <Figure label={words.leverage} note={words.atTargets}>

@@ -2,7 +2,7 @@ import { Tabs } from "@mantine/core";
 import { useParams } from "wouter";
 import { useHashLocation } from "wouter/use-hash-location";
 import type { Facility } from "../../../server/schemas/api.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { ArrearsAlert } from "../../components/Arrears.tsx";
 import { InMoney } from "../../components/Money.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
@@ -39,7 +39,7 @@ const TABS = [
 export default function FacilityPage() {
   const words = useWords(facilityWords);
   const { address = "" } = useParams();
-  const facility = useAnswer("/v1/facilities/:address", { params: { address } });
+  const facility = useApiQuery("/v1/facilities/:address", { params: { address } });
   return (
     <>
       {facility.data === undefined && <PageHead title={words.address} />}

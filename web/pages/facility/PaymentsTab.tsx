@@ -3,7 +3,7 @@ import { useMemo, useState } from "react";
 import { Link } from "wouter";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { CalendarDate, ClassDate, Payment } from "../../../server/schemas/facilities.ts";
-import { hrefOf, useAnswer, useWholeList } from "../../api/api.tsx";
+import { hrefOf, useApiQuery, useWholeList } from "../../api/api.tsx";
 import { Chart } from "../../components/Chart.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
@@ -29,7 +29,7 @@ const COMING_DATES = 12;
 export function PaymentsTab({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
   const asked = { params: { address: facility.address } };
-  const calendar = useAnswer("/v1/facilities/:address/calendar", asked);
+  const calendar = useApiQuery("/v1/facilities/:address/calendar", asked);
   const payments = useWholeList("/v1/facilities/:address/payments", "before", asked);
   const paymentWait = usePaymentWait(facility);
   return (

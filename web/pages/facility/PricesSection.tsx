@@ -2,7 +2,7 @@ import { SimpleGrid, Text } from "@mantine/core";
 import { useMemo } from "react";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { Appraisal } from "../../../server/schemas/values.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { Chart } from "../../components/Chart.tsx";
 import { useMoney } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -18,7 +18,7 @@ const APPRAISAL_COUNT = 45;
 export function PricesSection({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
   const { address } = facility;
-  const appraisals = useAnswer("/v1/facilities/:address/values", {
+  const appraisals = useApiQuery("/v1/facilities/:address/values", {
     params: { address },
     query: { limit: APPRAISAL_COUNT },
   });

@@ -2,7 +2,7 @@ import { ofParBps, resultsOf } from "../../../server/model/buying.ts";
 import { quoteOfDirty, type Quote } from "../../../server/model/quote.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import { LOSS_WORDS } from "../../../server/wording/lossWords.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { percentText, priceText } from "../../format.ts";
@@ -23,9 +23,9 @@ interface Row extends Quote {
 export function QuotesSection({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
   const { language } = useLanguage();
-  const value = useAnswer("/v1/facilities/:address/value", { params: { address: facility.address } }).data;
+  const value = useApiQuery("/v1/facilities/:address/value", { params: { address: facility.address } }).data;
   const { unknown } = useWords(trancheWords);
-  const outcomes = useAnswer("/v1/facilities/:address/outcomes", { params: { address: facility.address } }).data;
+  const outcomes = useApiQuery("/v1/facilities/:address/outcomes", { params: { address: facility.address } }).data;
   const plans = useClassPlans(facility.classes[0]?.token);
   if (value === undefined || value.computedAt === null) return null;
   const rows = value.classes.flatMap((one) =>

@@ -3,7 +3,7 @@ import { max, min, sum } from "../../../server/protocol/bigints.ts";
 import { roundedParts } from "../../../server/wording/shownAmounts.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { FacilityValue } from "../../../server/schemas/values.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Grid } from "../../components/Grid.tsx";
 import { Money } from "../../components/Money.tsx";
@@ -27,7 +27,7 @@ export function ValueSection({ facility, value }: { facility: Facility; value: F
   const words = useWords(facilityWords);
   const { language } = useLanguage();
   const asked = facility.hasWorkout ? { params: { address: facility.address } } : null;
-  const fees = useAnswer("/v1/facilities/:address/senior-fees", asked).data;
+  const fees = useApiQuery("/v1/facilities/:address/senior-fees", asked).data;
   const { parts } = value;
   const line = (label: string, exit: bigint | string, entry = exit): Line => ({
     label,

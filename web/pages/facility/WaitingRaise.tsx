@@ -1,7 +1,7 @@
 import { Alert, Text } from "@mantine/core";
 import type { Facility } from "../../../server/schemas/api.ts";
 import { RAISE_WORDS, waitingRaiseOf } from "../../../server/wording/raiseWords.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { deadlineText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
 import { ActionLink } from "../../action/ActionLink.tsx";
@@ -10,7 +10,7 @@ import { ActionLink } from "../../action/ActionLink.tsx";
 export function WaitingRaise({ facility }: { facility: Facility }) {
   const { language } = useLanguage();
   const { address, raiseUntilAt } = facility;
-  const value = useAnswer("/v1/facilities/:address/value", { params: { address } }).data;
+  const value = useApiQuery("/v1/facilities/:address/value", { params: { address } }).data;
   const wait = value && waitingRaiseOf(facility, value.asOfAt);
   if (wait === undefined) return null;
   return (

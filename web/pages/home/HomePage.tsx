@@ -4,7 +4,7 @@ import { lazy, Suspense, useState } from "react";
 import { Link } from "wouter";
 import type { Facility } from "../../../server/schemas/api.ts";
 import { shownName } from "../../../server/wording/givenNames.ts";
-import { useAnswer, useWholeList } from "../../api/api.tsx";
+import { useApiQuery, useWholeList } from "../../api/api.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
 import { demoWords } from "../../demo/demoWords.ts";
@@ -31,8 +31,8 @@ export default function HomePage() {
   useDocumentTitle(`${words.facilities} · Rackbond`);
   const answer = useWholeList("/v1/facilities", "after");
   // The newest orders only rank the rows. Each row reads its own book.
-  const asks = useAnswer("/v1/orders", { query: { side: "sell", limit: 100 } });
-  const summary = useAnswer("/v1/summary");
+  const asks = useApiQuery("/v1/orders", { query: { side: "sell", limit: 100 } });
+  const summary = useApiQuery("/v1/summary");
   const facilities = answer.data ?? [];
   const list = offerListOf(facilities, asks.data?.items ?? [], Number(summary.data?.chainTimeAt ?? 0));
   const isLoading = !useOnce(!answer.isLoading && !asks.isLoading && !summary.isLoading);

@@ -1,7 +1,7 @@
 import { Button, Group } from "@mantine/core";
 import { Link } from "wouter";
 import { shownName } from "../../../server/wording/givenNames.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { StateBadge } from "../../components/Badges.tsx";
 import { Loading, Problem } from "../../components/States.tsx";
@@ -20,7 +20,9 @@ export function OfferRow({ row }: { row: Tranche }) {
   const words = useWords(homeWords);
   const { language } = useLanguage();
   const { facility, of } = row;
-  const { data: pool, problem } = useAnswer("/v1/facilities/:address/pool", { params: { address: facility.address } });
+  const { data: pool, problem } = useApiQuery("/v1/facilities/:address/pool", {
+    params: { address: facility.address },
+  });
   useTrancheAhead(facility, of);
   const title = `${shownName(facility.name, language)} · ${trancheName(facility, of, language)}`;
   const above = facility.classes[of.classIndex - 1];

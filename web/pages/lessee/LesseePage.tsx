@@ -3,7 +3,7 @@ import { useState, type SyntheticEvent } from "react";
 import { Link, useSearchParams } from "wouter";
 import { invoiceNamed } from "../../../server/protocol/leasing/invoiceNumber.ts";
 import { wholeIn } from "../../../server/wording/typedAmount.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { Deadlines } from "../../components/Deadlines.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { Opened } from "../../components/Opened.tsx";
@@ -65,8 +65,8 @@ export default function LesseePage() {
 function Own({ account, money, onChoose }: Choosing & { account: string; money: Money }) {
   const words = useWords(lesseeWords);
   const viewer = useOwnViewer();
-  const leases = useAnswer("/v1/leases", { query: { lessee: account, limit: 1 } });
-  const profiles = useAnswer("/v1/profiles", { query: { accounts: account } }).data?.items;
+  const leases = useApiQuery("/v1/leases", { query: { lessee: account, limit: 1 } });
+  const profiles = useApiQuery("/v1/profiles", { query: { accounts: account } }).data?.items;
   return (
     <>
       {profiles?.length === 0 && (

@@ -1,7 +1,7 @@
 import { List, Stack, Text } from "@mantine/core";
 import { commitmentSummary, paymentLines } from "../../../server/actions/lessee/commitment.ts";
 import type { LeaseDraft } from "../../../server/protocol/leasing/drafts.ts";
-import { useAnswer, useWholeList } from "../../api/api.tsx";
+import { useApiQuery, useWholeList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
@@ -30,7 +30,7 @@ function Offer({ draft }: { draft: LeaseDraft }) {
   const { language } = useLanguage();
   const { terms, state, operator } = draft;
   const { unit: symbol, decimalCount } = useMoneyOf()(terms);
-  const lot = useAnswer("/v1/lots/:lotId", { params: { lotId: terms.lotId } });
+  const lot = useApiQuery("/v1/lots/:lotId", { params: { lotId: terms.lotId } });
   const from = (
     <>
       {words.from} <AddressText value={operator} />

@@ -4,7 +4,7 @@ import type { Facility } from "../../../server/schemas/api.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
 import { shownName } from "../../../server/wording/givenNames.ts";
 import { coverText, percentDownText } from "../../../server/wording/ratios.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
 import { Fact } from "../../components/Fact.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
@@ -39,16 +39,16 @@ function Behind({ facility, title, formatter }: BehindProps & { facility: Facili
   const textsOf = useTexts();
   const { address, paymentCount, cover } = facility;
   const asked = { params: { address } };
-  const hour = useAnswer("/v1/last-hour", { query: { facility: address } }).data;
+  const hour = useApiQuery("/v1/last-hour", { query: { facility: address } }).data;
   const uptime = useLastDays(address, DAY_COUNT, "range").data?.items[0]?.availabilityBps ?? null;
   const paymentIndex = String(paymentCount - 1);
-  const flow = useAnswer(
+  const flow = useApiQuery(
     "/v1/facilities/:address/payments/:paymentIndex/flow",
     paymentCount === 0 ? null : { params: { address, paymentIndex } },
   ).data;
-  const unpaid = useAnswer("/v1/facilities/:address/servicing", asked).data?.unpaid;
-  const defaulter = useAnswer("/v1/facilities/:address/outcomes", asked).data?.defaulter;
-  const model = shortModelOf(useAnswer("/v1/facilities/:address/pool", asked).data?.models ?? []);
+  const unpaid = useApiQuery("/v1/facilities/:address/servicing", asked).data?.unpaid;
+  const defaulter = useApiQuery("/v1/facilities/:address/outcomes", asked).data?.defaulter;
+  const model = shortModelOf(useApiQuery("/v1/facilities/:address/pool", asked).data?.models ?? []);
   const overdueAssets = unpaid && sum(unpaid.map((one) => (one.state === "Overdue" ? BigInt(one.leftAssets) : 0n)));
   const rentAssets = flow && sum(flow.sources.map(({ kind, assets }) => (kind === "Lot" ? BigInt(assets) : 0n)));
   const texts = hour?.report ? textsOf(measuresOf(hour.total), hour.total) : undefined;

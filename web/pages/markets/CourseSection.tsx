@@ -4,7 +4,7 @@ import { max } from "../../../server/protocol/bigints.ts";
 import { WAD } from "../../../server/protocol/units.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
 import { percentUpText } from "../../../server/wording/ratios.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -35,8 +35,8 @@ export function CourseSection({ market, own, after, rateBps, formatter }: Course
   const plan = useClassPlans(collateralToken).get(collateralToken);
   const asked = market.facility === null ? null : { params: { address: market.facility } };
   const isLoading = [
-    useAnswer("/v1/facilities/:address/calendar", asked),
-    useAnswer("/v1/facilities/:address/value", asked),
+    useApiQuery("/v1/facilities/:address/calendar", asked),
+    useApiQuery("/v1/facilities/:address/value", asked),
   ].some((answer) => answer.isLoading);
   const isLate = Boolean(useCoins().facilityOf(collateralToken)?.arrears);
   const unitText = useUnitText();

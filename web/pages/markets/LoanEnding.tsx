@@ -7,7 +7,7 @@ import type { Market } from "../../../server/schemas/markets.ts";
 import { useLabels } from "../../action/labels.ts";
 import { Moment } from "../../action/Moment.tsx";
 import { Onward } from "../../action/Onward.tsx";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { Caution } from "../../components/Hint.tsx";
 import { Loading } from "../../components/States.tsx";
 import { useOwn } from "../../own.ts";
@@ -31,7 +31,7 @@ export function LoanEnding({ market, assets, done, formatter }: LoanEndingProps)
   const plan = useClassPlans(collateralToken).get(collateralToken);
   // With a key of its own, no position from before the loan is shown.
   const own = useOwn(["new loan", useId()], (chain) => ownMarket(chain, market));
-  const newest = useAnswer("/v1/markets/:id", { params: { id: market.id } }).data ?? market;
+  const newest = useApiQuery("/v1/markets/:id", { params: { id: market.id } }).data ?? market;
   const { totals, price } = marketOf(newest);
   const { borrowRateBps } = newest;
   const now = own && { ...own, ...own.position, ...healthOf(totals, own.position, price), ...price, borrowRateBps };

@@ -1,6 +1,6 @@
 import { SimpleGrid } from "@mantine/core";
 import type { Market } from "../../../server/schemas/markets.ts";
-import { useAnswer, useList } from "../../api/api.tsx";
+import { useApiQuery, useList } from "../../api/api.tsx";
 import { Chart } from "../../components/Chart.tsx";
 import { Answered } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
@@ -12,7 +12,7 @@ export function MarketHistory({ market }: { market: Market }) {
   const { id, lastUpdateAt } = market;
   const words = useWords(marketsWords);
   const points = useList("/v1/markets/:id/history", "before", { params: { id }, query: { limit: 200 } });
-  const headAt = useAnswer("/v1/summary").data?.chainTimeAt;
+  const headAt = useApiQuery("/v1/summary").data?.chainTimeAt;
   const nowAt = Math.max(Number(headAt ?? 0), Number(lastUpdateAt));
   return (
     <Answered of={points}>

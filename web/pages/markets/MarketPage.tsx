@@ -1,5 +1,5 @@
 import { useParams } from "wouter";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Answered, Loading } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
@@ -10,7 +10,7 @@ import { MarketView } from "./MarketView.tsx";
 export default function MarketPage() {
   const { id } = useParams<{ id: string }>();
   const words = useWords(marketsWords);
-  const answer = useAnswer("/v1/markets/:id", { params: { id } });
+  const answer = useApiQuery("/v1/markets/:id", { params: { id } });
   return (
     <>
       {answer.data === undefined && <PageHead title={words.title} />}

@@ -1,7 +1,7 @@
 import { Alert, Stack } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
-import { useAnswer, useWholeList } from "../../api/api.tsx";
+import { useApiQuery, useWholeList } from "../../api/api.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
@@ -20,9 +20,9 @@ export default function MonitorPage() {
   const words = { ...useWords(fleetWords), ...useWords(monitorWords) };
   const { language } = useLanguage();
   const nowAt = useNowAt();
-  const loans = useAnswer("/v1/monitor/loans");
+  const loans = useApiQuery("/v1/monitor/loans");
   const lots = useWholeList("/v1/lots", "after", { query: { isRetired: "false", limit: 200 } });
-  const summary = useAnswer("/v1/summary");
+  const summary = useApiQuery("/v1/summary");
   const epoch = summary.data?.lastEpoch ?? null;
   const nextEpoch =
     epoch === null ? Math.floor(Number(summary.data?.chainTimeAt ?? nowAt) / HOUR_SEC) : Number(epoch) + 1;

@@ -1,7 +1,7 @@
 import { Alert, Badge, Button, Group, Stack, Text, TextInput } from "@mantine/core";
 import { lazy, Suspense, useState } from "react";
 import { useLabels } from "../../action/labels.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Hint } from "../../components/Hint.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
@@ -28,7 +28,7 @@ export default function MultisigPage() {
   const shell = useWords(shellWords);
   const { isNamed } = useWallet();
   const { store, actions } = useSaved();
-  const deployment = useAnswer("/v1/deployment");
+  const deployment = useApiQuery("/v1/deployment");
   return (
     <>
       <PageHead title={shell.multisig} lead={words.lead} />
@@ -53,7 +53,7 @@ function NameForm({ chainId }: { chainId: number }) {
   const words = useWords(savedWords);
   const { language } = useLanguage();
   const { nameAccount } = useWallet();
-  const chain = useAnswer("/v1/chain").data;
+  const chain = useApiQuery("/v1/chain").data;
   const { attempt, busyWith, failure } = useAttempt();
   const [text, setText] = useState("");
   const name = async () => {

@@ -3,7 +3,7 @@ import { useInputState } from "@mantine/hooks";
 import { useState } from "react";
 import { AGENT_PLACES, AGENT_UNIT, agentEnvironment } from "../../../server/protocol/agentSettings.ts";
 import type { LotDetail } from "../../../server/schemas/api.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { Hint } from "../../components/Hint.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -100,7 +100,7 @@ interface SettingsPartProps extends AgentSetupProps {
 
 function SettingsPart({ lot, nodeId, exporter, onExporter }: SettingsPartProps) {
   const words = useWords(agentWords);
-  const deployment = useAnswer("/v1/deployment").data;
+  const deployment = useApiQuery("/v1/deployment").data;
   const { urls, isIncomplete } = useOracleAddresses();
   const [typedOracles, setOracles] = useState<string>();
   const oracles = typedOracles ?? urls.join(",");

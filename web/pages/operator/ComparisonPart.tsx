@@ -4,7 +4,7 @@ import type { ComparedLot } from "../../../server/schemas/operators.ts";
 import { countryName } from "../../../server/wording/countries.ts";
 import { EFFICIENCY_NAME, efficiencyNote } from "../../../server/wording/efficiency.ts";
 import { percentDownText } from "../../../server/wording/ratios.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
@@ -27,7 +27,7 @@ export function ComparisonPart({ lotId, money }: { lotId: string; money: Money }
   const { language } = useLanguage();
   const { notKnown } = useWords(gpuWords);
   const [dayCount, setDayCount] = useState("30");
-  const comparison = useAnswer("/v1/lots/:lotId/comparison", { params: { lotId }, query: { dayCount } });
+  const comparison = useApiQuery("/v1/lots/:lotId/comparison", { params: { lotId }, query: { dayCount } });
   const share = (key: "availabilityBps" | "allocationBps" | "smActiveBps", title: string): Column<ComparedLot> => ({
     key,
     title,

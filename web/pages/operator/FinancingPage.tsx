@@ -2,7 +2,7 @@ import { Box, Button, Select, Text } from "@mantine/core";
 import { useQueries } from "@tanstack/react-query";
 import { Link, useSearchParams } from "wouter";
 import type { LotDetail } from "../../../server/schemas/api.ts";
-import { API_KEY, ask, useWholeList } from "../../api/api.tsx";
+import { API_KEY, fetchAnswer, useWholeList } from "../../api/api.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
 import { countText } from "../../format.ts";
@@ -40,7 +40,7 @@ export default function FinancingPage() {
       .flatMap(({ address }) => [{ offeredTo: address, isCounted: "true" }, { facility: address }])
       .map((filter) => ({
         queryKey: [API_KEY, "sponsored", filter],
-        queryFn: () => ask("/v1/lots", { query: { ...filter, limit: 200 } }),
+        queryFn: () => fetchAnswer("/v1/lots", { query: { ...filter, limit: 200 } }),
       })),
   }).flatMap(({ data }) => data?.items ?? []);
   const offered = taken.filter(({ lienHolder }) => lienHolder === null);

@@ -2,7 +2,7 @@ import { Button } from "@mantine/core";
 import { useState, type ReactNode } from "react";
 import { Link } from "wouter";
 import type { Fleet, FleetLot } from "../../../server/schemas/fleet.ts";
-import { useAnswer, useList, type ListAnswer } from "../../api/api.tsx";
+import { useApiQuery, useList, type ListAnswer } from "../../api/api.tsx";
 import { useProfile } from "../../api/profiles.ts";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
@@ -34,7 +34,7 @@ export default function FleetPage() {
   const words = useWords(fleetWords);
   const { account } = useWallet();
   const { isMine, operator, choose } = useWhose();
-  const fleet = useAnswer("/v1/fleet", { query: { operator } });
+  const fleet = useApiQuery("/v1/fleet", { query: { operator } });
   const lots = useList("/v1/fleet/lots", "after", { query: { operator, limit: ROW_COUNT } });
   const isEmpty = lots.data?.length === 0;
   const register = (
@@ -95,7 +95,7 @@ function Lots({ fleet, lots, operator, actions }: LotsProps) {
   const attention = useAttention(operator, lots.data);
   const holders = fleet.liens.map(({ holder }) => holder);
   const isBreached = useBreached(holders).length > 0;
-  const hour = useAnswer("/v1/last-hour", { query: { operator, isRunning: "true" } });
+  const hour = useApiQuery("/v1/last-hour", { query: { operator, isRunning: "true" } });
   const isOld = useIsOld(hour);
   const { report, total } = hour.data ?? {};
   const count = (value: number) => countText(value, language);

@@ -1,7 +1,7 @@
 import { SimpleGrid, Stack } from "@mantine/core";
 import { useMemo } from "react";
 import type { LotMeterRecord } from "../../../server/schemas/api.ts";
-import { hrefOf, useAnswer, useList } from "../../api/api.tsx";
+import { hrefOf, useApiQuery, useList } from "../../api/api.tsx";
 import { Chart } from "../../components/Chart.tsx";
 import { TableLink } from "../../components/TableLink.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
@@ -19,7 +19,7 @@ const E4 = 10_000;
 /** A lot's telemetry, hour by hour, as it arrives. */
 export function TelemetryPart({ lotId }: { lotId: string }) {
   const words = useWords(fleetWords);
-  const lastEpoch = useAnswer("/v1/summary").data?.lastEpoch;
+  const lastEpoch = useApiQuery("/v1/summary").data?.lastEpoch;
   const asked =
     lastEpoch === undefined || lastEpoch === null
       ? null
@@ -123,7 +123,7 @@ function Hours({ lotId, records }: { lotId: string; records: LotMeterRecord[] })
 function useEngineBusy(lotId: string, { epoch, state }: LotMeterRecord): string | undefined {
   const words = useWords(fleetWords);
   const { language } = useLanguage();
-  const { data } = useAnswer(
+  const { data } = useApiQuery(
     "/v1/epochs/:epoch/lots/:lotId",
     state === "Skipped" ? null : { params: { epoch, lotId } },
   );

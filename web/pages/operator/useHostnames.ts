@@ -1,5 +1,5 @@
 import { useQueries } from "@tanstack/react-query";
-import { API_KEY, ask } from "../../api/api.tsx";
+import { API_KEY, fetchAnswer } from "../../api/api.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 
 /** As many hosts as one request may name. */
@@ -16,7 +16,7 @@ export function useHostnames(
   const answers = useQueries({
     queries: Array.from({ length: Math.ceil(own.length / HOSTS_PER_REQUEST) }, (_, place) => {
       const nodeIds = own.slice(place * HOSTS_PER_REQUEST, (place + 1) * HOSTS_PER_REQUEST).join(",");
-      return { queryKey: [API_KEY, "hosts", nodeIds], queryFn: () => ask("/v1/hosts", { query: { nodeIds } }) };
+      return { queryKey: [API_KEY, "hosts", nodeIds], queryFn: () => fetchAnswer("/v1/hosts", { query: { nodeIds } }) };
     }),
   });
   return new Map(answers.flatMap(({ data }) => data?.hosts.map(({ nodeId, hostname }) => [nodeId, hostname]) ?? []));

@@ -1,7 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import type { LotDetail } from "../../../server/schemas/api.ts";
 import { LOT_STATUS_WORDS, lotStatus } from "../../../server/wording/lotStatus.ts";
-import { ask, useAnswer } from "../../api/api.tsx";
+import { fetchAnswer, useApiQuery } from "../../api/api.tsx";
 import { countText } from "../../format.ts";
 import { inBoth, useLanguage, useWords } from "../../language.tsx";
 
@@ -26,11 +26,11 @@ const statusWords = inBoth({
 export function useLotStatus(lot: LotDetail): string | undefined {
   const words = useWords(statusWords);
   const { language } = useLanguage();
-  const epoch = useAnswer("/v1/summary").data?.lastEpoch;
+  const epoch = useApiQuery("/v1/summary").data?.lastEpoch;
   const asked = { params: { lotId: lot.lotId }, query: { from: epoch ?? "", to: epoch ?? "" } };
   const { data } = useQuery({
     queryKey: ["newest meter", asked],
-    queryFn: () => ask("/v1/lots/:lotId/meters", asked),
+    queryFn: () => fetchAnswer("/v1/lots/:lotId/meters", asked),
     enabled: typeof epoch === "string",
     // The hour before stays while the next one is read, so that the line does not flicker.
     placeholderData: (before) => before,

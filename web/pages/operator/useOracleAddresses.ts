@@ -1,6 +1,6 @@
 import { useQuery } from "@tanstack/react-query";
 import { ZeroAddress } from "ethers";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 
 export interface OracleAddresses {
@@ -15,9 +15,9 @@ export interface OracleAddresses {
  */
 export function useOracleAddresses(): OracleAddresses {
   const { wallet, account = ZeroAddress } = useWallet();
-  const deployment = useAnswer("/v1/deployment").data;
-  const served = useAnswer("/v1/oracles").data?.cards;
-  const sealing = useAnswer("/v1/sealing").data;
+  const deployment = useApiQuery("/v1/deployment").data;
+  const served = useApiQuery("/v1/oracles").data?.cards;
+  const sealing = useApiQuery("/v1/sealing").data;
   const { data: checked, isError } = useQuery({
     queryKey: ["oracle cards", served, account],
     enabled: deployment !== undefined && Array.isArray(served),

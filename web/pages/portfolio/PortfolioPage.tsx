@@ -1,6 +1,6 @@
 import { useState } from "react";
 import type { BasisMethod, Currency, Wealth } from "../../../server/schemas/money.ts";
-import { useAnswer, useWholeList } from "../../api/api.tsx";
+import { useApiQuery, useWholeList } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";
@@ -60,8 +60,8 @@ function Own({ account }: { account: string }) {
   const [method, setMethod] = useState<BasisMethod>("fifo");
   const params = { address: account };
   // The usual answer stands in while that of another method loads, so that the page keeps its place.
-  const usual = useAnswer("/v1/accounts/:address/portfolio", { params });
-  const chosen = useAnswer(
+  const usual = useApiQuery("/v1/accounts/:address/portfolio", { params });
+  const chosen = useApiQuery(
     "/v1/accounts/:address/portfolio",
     method === "fifo" ? { params } : { params, query: { method } },
   );

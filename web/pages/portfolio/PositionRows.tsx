@@ -5,7 +5,7 @@ import { ownProspectOf } from "../../../server/model/netValue.ts";
 import { WAD } from "../../../server/protocol/units.ts";
 import type { FacilityLoan } from "../../../server/schemas/money.ts";
 import { percentExactText, percentUpText } from "../../../server/wording/ratios.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { StateBadge } from "../../components/Badges.tsx";
 import { useMoney } from "../../components/Money.tsx";
 import { When } from "../../components/When.tsx";
@@ -153,7 +153,7 @@ export function VaultRow({ of, prospects, claimsApart }: HoldingProps & { of: Va
   const { decimalCount } = useMoney();
   const [text, sharesText] = [useBareText(), useSharesText()];
   const { asset, queuedShares, valueAssets, claimableAssets, shareDecimalCount } = of;
-  const code = useAnswer("/v1/deployment").data?.vaults?.find((one) => one.asset === asset)?.code;
+  const code = useApiQuery("/v1/deployment").data?.vaults?.find((one) => one.asset === asset)?.code;
   const href = code === undefined ? "/vault" : `/vault?currency=${code}`;
   const shares = BigInt(of.shares) + BigInt(queuedShares);
   const scaledAssets = (BigInt(valueAssets) * WAD * 10n ** BigInt(shareDecimalCount)) / 10n ** BigInt(decimalCount);

@@ -4,7 +4,7 @@ import { Link } from "wouter";
 import { taxNotesOf, taxSumsOf } from "../../../server/wording/portfolioFigures.ts";
 import type { BasisMethod, Portfolio, TaxYear } from "../../../server/schemas/money.ts";
 import { TAX_FORMS, taxFilePath, type TaxForm } from "../../../server/schemas/taxForms.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { Hint } from "../../components/Hint.tsx";
 import { FileLink } from "../../components/TableLink.tsx";
 import { Fact } from "../../components/Fact.tsx";
@@ -95,7 +95,7 @@ const shownSums = (total: TaxYear["totals"][number]) =>
 function YearTotals({ account, year, method }: { account: string; year: string; method: BasisMethod }) {
   const words = useWords(portfolioWords);
   const { language } = useLanguage();
-  const tax = useAnswer("/v1/accounts/:address/tax/:year", { params: { address: account, year }, query: { method } });
+  const tax = useApiQuery("/v1/accounts/:address/tax/:year", { params: { address: account, year }, query: { method } });
   return (
     <Answered
       of={tax}

@@ -3,7 +3,7 @@ import { readDeposit, readTranche, readVault, UNKNOWN_PROSPECT } from "../../../
 import type { Weighted } from "../../../server/model/netValue.ts";
 import type { Portfolio } from "../../../server/schemas/money.ts";
 import { pageApi } from "../../action/portalApi.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { SCENARIO_KEY } from "../../api/pace.ts";
 import { SCENARIO_ASKING } from "../../parts/loans/useRates.ts";
 import { ownShares, vaultsIn } from "./figures.ts";
@@ -13,7 +13,7 @@ export type Prospects = ReadonlyMap<string, Weighted & { readonly asset: string;
 
 /** The yield and the loss of each of an account's tranches, vaults and deposits. */
 export function useProspects(portfolio: Portfolio): Prospects {
-  const others = useAnswer("/v1/deployment").data?.vaults;
+  const others = useApiQuery("/v1/deployment").data?.vaults;
   const holdings = [
     ...portfolio.positions
       .filter((position) => ownShares(position) > 0n)

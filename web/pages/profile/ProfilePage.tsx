@@ -4,7 +4,7 @@ import { useEffect, useState } from "react";
 import { profilePlan } from "../../../server/actions/profile.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { clearing } from "../../components/clearing.ts";
 import { PageHead } from "../../components/PageHead.tsx";
@@ -18,7 +18,7 @@ import { profileWords } from "./profileWords.ts";
 export default function ProfilePage() {
   const words = useWords(profileWords);
   const { account } = useWallet();
-  const deployment = useAnswer("/v1/deployment");
+  const deployment = useApiQuery("/v1/deployment");
   return (
     <>
       <PageHead title={words.title} lead={words.lead} />
@@ -36,7 +36,7 @@ function ProfileForm({ account }: { account: string }) {
   const words = useWords(profileWords);
   const [name, setName] = useState("");
   const [website, setWebsite] = useState("");
-  const { data } = useAnswer("/v1/profiles", { query: { accounts: account } });
+  const { data } = useApiQuery("/v1/profiles", { query: { accounts: account } });
   const now = data?.items[0];
   // This answer follows the blocks, so the name beside the address changes with it.
   const client = useQueryClient();

@@ -8,7 +8,7 @@ import { MAX_REASON_LENGTH, type Application } from "../../../server/schemas/app
 import { shownName } from "../../../server/wording/givenNames.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { InEnglish } from "../../components/InEnglish.tsx";
@@ -26,7 +26,7 @@ export default function ApplicationPage() {
   const words = useWords(sponsorWords);
   const { language } = useLanguage();
   const { applicationId = "" } = useParams();
-  const answer = useAnswer("/v1/applications/:applicationId", { params: { applicationId } });
+  const answer = useApiQuery("/v1/applications/:applicationId", { params: { applicationId } });
   const known = answer.data;
   return (
     <>
@@ -73,7 +73,7 @@ export default function ApplicationPage() {
 
 /** Once the draws have ended, the facility matters more than the way to it. */
 function Running({ address }: { address: string }) {
-  const answer = useAnswer("/v1/facilities/:address", { params: { address } });
+  const answer = useApiQuery("/v1/facilities/:address", { params: { address } });
   return (
     <Answered of={answer}>
       {(facility) =>

@@ -2,7 +2,7 @@ import { Link } from "wouter";
 import type { ApplicationHead } from "../../../server/schemas/applications.ts";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import { shownName } from "../../../server/wording/givenNames.ts";
-import { useAnswer, useList } from "../../api/api.tsx";
+import { useApiQuery, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { ListTable, type Column } from "../../components/DataTable.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
@@ -21,7 +21,7 @@ const LEAD_SEC = 14 * DAY_SEC;
 
 export default function SponsorPage() {
   const words = useWords(sponsorWords);
-  const summary = useAnswer("/v1/summary");
+  const summary = useApiQuery("/v1/summary");
   return (
     <>
       <PageHead title={words.title} lead={words.lead} />

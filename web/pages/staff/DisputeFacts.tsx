@@ -1,7 +1,7 @@
 import { Group, SimpleGrid, Stack, Text } from "@mantine/core";
 import { id } from "ethers";
 import { Link } from "wouter";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DocumentCheck } from "../../components/DocumentCheck.tsx";
 import { Answered } from "../../components/States.tsx";
@@ -13,7 +13,7 @@ import { staffWords } from "./staffWords.ts";
 /** What an arbiter rules on: the hour as it was reported, the claim and the answer. */
 export function DisputeFacts({ disputeId }: { disputeId: string }) {
   const words = useWords(staffWords);
-  const disputes = useAnswer("/v1/disputes", {
+  const disputes = useApiQuery("/v1/disputes", {
     query: { before: String(BigInt(disputeId) + 1n), limit: 1, state: "all" },
   });
   return (
@@ -36,7 +36,7 @@ export function DisputeFacts({ disputeId }: { disputeId: string }) {
 function Hour({ lotId, epoch }: { lotId: string; epoch: string }) {
   const words = useWords(staffWords);
   const { language } = useLanguage();
-  const hour = useAnswer("/v1/lots/:lotId/meters", { params: { lotId }, query: { from: epoch, to: epoch } }).data
+  const hour = useApiQuery("/v1/lots/:lotId/meters", { params: { lotId }, query: { from: epoch, to: epoch } }).data
     ?.items[0];
   const percent = (bps: number) => percentText(bps, language, 1);
   return (

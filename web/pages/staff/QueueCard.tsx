@@ -9,7 +9,7 @@ import type { CredentialRequest } from "../../../server/schemas/credentials.ts";
 import { commandLine, ROLE_WORDS } from "../../../server/wording/deadlineWords.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { Hint } from "../../components/Hint.tsx";
 import { Opened } from "../../components/Opened.tsx";
 import { Answered } from "../../components/States.tsx";
@@ -115,5 +115,5 @@ function Moves({ item: { request, applicationId, state, commands, blanks } }: { 
 }
 
 function Admission({ request }: { request: CredentialRequest }) {
-  return <Answered of={useAnswer("/v1/gate")}>{(gate) => <Request gate={gate} request={request} />}</Answered>;
+  return <Answered of={useApiQuery("/v1/gate")}>{(gate) => <Request gate={gate} request={request} />}</Answered>;
 }

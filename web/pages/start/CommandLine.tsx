@@ -1,5 +1,5 @@
 import type { DemoRole } from "../../../server/schemas/demo.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { keptWallet } from "../../demo/keptWallet.ts";
 import { useWords } from "../../language.tsx";
@@ -9,8 +9,8 @@ import { startWords } from "./startWords.ts";
 /** The lines with which the commands act as the demo wallet's account. */
 export function CommandLine({ role }: { role: DemoRole }) {
   const words = useWords(startWords);
-  const deploymentId = useAnswer("/v1/deployment").data?.id;
-  const rpcUrl = useAnswer("/v1/chain").data?.rpcUrl;
+  const deploymentId = useApiQuery("/v1/deployment").data?.id;
+  const rpcUrl = useApiQuery("/v1/chain").data?.rpcUrl;
   const key = deploymentId === undefined ? undefined : keptWallet(deploymentId)?.keys[role];
   if (key === undefined || typeof rpcUrl !== "string") return null;
   const lines = [

@@ -1,7 +1,7 @@
 import { Button, Group, SimpleGrid, Stack } from "@mantine/core";
 import { navigate } from "wouter/use-browser-location";
 import { DEMO_ROLES, type Demo, type DemoRole } from "../../../server/schemas/demo.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
@@ -20,7 +20,7 @@ import { useAttempt } from "../../action/useAttempt.ts";
 /** The choice of a role, and what there is to do in it. */
 export function DemoPart() {
   const words = useWords(startWords);
-  const demo = useAnswer("/v1/demo");
+  const demo = useApiQuery("/v1/demo");
   const { account, demoRole, chosenRole: role } = useWallet();
   const choice = useAttempt();
   return (

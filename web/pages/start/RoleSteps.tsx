@@ -2,7 +2,7 @@ import { Stack, Text } from "@mantine/core";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import type { Demo, DemoNote, DemoRole } from "../../../server/schemas/demo.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { InEnglish } from "../../components/InEnglish.tsx";
 import { Section } from "../../components/Section.tsx";
 import { When } from "../../components/When.tsx";
@@ -101,7 +101,7 @@ export function RoleSteps({ demo, role, account }: RoleStepsProps) {
 function Notes({ notes }: { notes: DemoNote[] }) {
   const words = useWords(startWords);
   const { language } = useLanguage();
-  const decimalCount = useAnswer("/v1/summary").data?.assetDecimalCount;
+  const decimalCount = useApiQuery("/v1/summary").data?.assetDecimalCount;
   const noteText = ({ kind, lotId, assets, code }: DemoNote) => {
     const amount = assets === null || decimalCount === undefined ? "" : amountText(assets, decimalCount, language);
     if (code === "Facility_WeakEvidence") return words.notAttested(lotId);

@@ -1,6 +1,6 @@
 import { Text } from "@mantine/core";
 import { Link } from "wouter";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
@@ -15,7 +15,7 @@ import { startWords } from "./startWords.ts";
 /** Where a newcomer begins: the demo in the main job, and everywhere who gives permission and how. */
 export default function StartPage() {
   const words = useWords(startWords);
-  const chain = useAnswer("/v1/chain");
+  const chain = useApiQuery("/v1/chain");
   // A demo wallet comes with its credential, and the demo's staff find requests in their queue.
   const isAdmitted = useWallet().demoRole !== undefined;
   return (

@@ -1,7 +1,7 @@
 import { Button, Group, Stack, Text } from "@mantine/core";
 import { DEMO_SKIPS, type DemoTime } from "../../../server/schemas/demo.ts";
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
-import { tell } from "../../api/api.tsx";
+import { sendApiRequest } from "../../api/api.tsx";
 import { Hint } from "../../components/Hint.tsx";
 import { Section } from "../../components/Section.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
@@ -12,7 +12,9 @@ import { useAttempt } from "../../action/useAttempt.ts";
 
 /** The route for an hour answers only when its report is on the chain. */
 function skip(until: (typeof DEMO_SKIPS)[number]) {
-  return until === "hour" ? tell("POST", "/v1/demo/hour") : tell("POST", "/v1/demo/skip", { until });
+  return until === "hour"
+    ? sendApiRequest("POST", "/v1/demo/hour")
+    : sendApiRequest("POST", "/v1/demo/skip", { until });
 }
 
 /** The time of the demo's world, and skipping ahead in it. */

@@ -4,7 +4,7 @@ import { convertToAssets } from "../../../server/model/moneyBack.ts";
 import { sum } from "../../../server/protocol/bigints.ts";
 import { DOLLAR } from "../../../server/protocol/currencies.ts";
 import type { Vault, VaultHolding } from "../../../server/schemas/exchange.ts";
-import { useAnswer, useWholeList, type Answer } from "../../api/api.tsx";
+import { useApiQuery, useWholeList, type Answer } from "../../api/api.tsx";
 import { useModules } from "../../api/modules.ts";
 import { Amount } from "../../components/Amount.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
@@ -33,8 +33,8 @@ export default function VaultPage() {
   const words = useWords(vaultWords);
   const asked = useVaultQuery();
   const [, setSearch] = useSearchParams();
-  const others = useAnswer("/v1/deployment").data?.vaults ?? [];
-  const answer = useAnswer("/v1/vault", asked);
+  const others = useApiQuery("/v1/deployment").data?.vaults ?? [];
+  const answer = useApiQuery("/v1/vault", asked);
   const holdings = useWholeList("/v1/vault/holdings", "after", asked);
   const held = holdings.data?.filter(({ shares }) => shares !== "0");
   const vault = answer.data;
@@ -105,7 +105,7 @@ function HeadFigures({ vault, held }: { vault: Vault; held: VaultHolding[] | und
 
 function Whole({ vault, holdings }: { vault: Vault; holdings: Answer<VaultHolding[]> }) {
   const formatter = useVaultFormatter(vault);
-  const outlook = useAnswer("/v1/vault/outlook", useVaultQuery());
+  const outlook = useApiQuery("/v1/vault/outlook", useVaultQuery());
   const prospects = useVaultProspects(vault);
   const own = useOwn(["vault", vault.address], (chain) => ownVault(chain, formatter.place));
   const shown = { formatter, own, outlook: outlook.data };

@@ -1,6 +1,6 @@
 import { createContext, use, type ReactNode } from "react";
 import { nextHourAt } from "../../../server/protocol/compute/sale.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { InMoney } from "../../components/Money.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
 import { amountText, deadlineText, localTimeText, periodText } from "../../format.ts";
@@ -43,8 +43,8 @@ export function InMarket({ children }: { children: ReactNode }) {
   const { language } = useLanguage();
   const sentence = useSentence();
   const money = useMoney();
-  const deployment = useAnswer("/v1/deployment").data;
-  const summary = useAnswer("/v1/summary");
+  const deployment = useApiQuery("/v1/deployment").data;
+  const summary = useApiQuery("/v1/summary");
   if (deployment !== undefined && deployment.addresses.compute === undefined)
     return <Empty title={words.noMarket}>{words.noMarketHint}</Empty>;
   return (

@@ -1,5 +1,5 @@
 import { Button } from "@mantine/core";
-import { tell } from "../../api/api.tsx";
+import { sendApiRequest } from "../../api/api.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
 import { useDemo } from "../../demo/useDemo.ts";
 import { useWords } from "../../language.tsx";
@@ -19,7 +19,7 @@ export function SkipToReport() {
         size="xs"
         mt="xs"
         loading={pace === "Racing" || busyWith !== undefined}
-        onClick={() => attempt("hour", () => tell("POST", "/v1/demo/hour"))}
+        onClick={() => attempt("hour", () => sendApiRequest("POST", "/v1/demo/hour"))}
       >
         {words.skip}
       </Button>

@@ -1,4 +1,4 @@
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
 
 /** A token with its unit. */
@@ -10,7 +10,7 @@ export interface Money {
 
 /** The settlement token, a dollar, in which costs, bonds, compute and power are paid; undefined until it is known. */
 export function useMoney(): Money | undefined {
-  const dollar = useAnswer("/v1/currencies").data?.items[0];
+  const dollar = useApiQuery("/v1/currencies").data?.items[0];
   return dollar && { asset: dollar.asset, unit: dollar.assetSymbol, decimalCount: dollar.assetDecimalCount };
 }
 

@@ -3,7 +3,7 @@ import { useState } from "react";
 import { Link } from "wouter";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { FlowSource, FlowUse, PaymentFlow } from "../../../server/schemas/paymentFlow.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
 import { Money } from "../../components/Money.tsx";
@@ -115,7 +115,7 @@ export function FlowPicture({ facility, flow }: FlowProps) {
 
 function LotSize({ lotId }: Pick<FlowSource, "lotId">) {
   const { language } = useLanguage();
-  const lot = useAnswer("/v1/lots/:lotId", lotId === null ? null : { params: { lotId } }).data;
+  const lot = useApiQuery("/v1/lots/:lotId", lotId === null ? null : { params: { lotId } }).data;
   return lot && <em> · {flowWords[language].gpus(countText(lot.gpuCount, language))}</em>;
 }
 

@@ -4,7 +4,7 @@ import { Link } from "wouter";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { PaymentFlow } from "../../../server/schemas/paymentFlow.ts";
 import { shownName } from "../../../server/wording/givenNames.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { InMoney, Money } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -22,7 +22,7 @@ export function FlowSection({ facility, footer }: { facility: Facility; footer?:
   const { address, paymentCount } = facility;
   const [backCount, setBackCount] = useState(0);
   const index = paymentCount - 1 - backCount;
-  const flow = useAnswer(
+  const flow = useApiQuery(
     "/v1/facilities/:address/payments/:paymentIndex/flow",
     index < 0 ? null : { params: { address, paymentIndex: String(index) } },
   );

@@ -11,7 +11,7 @@ import type { LeaseDraft } from "../../../server/protocol/leasing/drafts.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { useAttempt } from "../../action/useAttempt.ts";
-import { tell, useWholeList } from "../../api/api.tsx";
+import { sendApiRequest, useWholeList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -137,7 +137,7 @@ function Withdrawal({ draft, isLessee, isOperator }: { draft: LeaseDraft; isLess
   const words = useWords(leasesWords);
   const { attempt, failure } = useAttempt();
   const { draftId, state, signedAt } = draft;
-  const withdraw = () => attempt("withdraw", () => tell("DELETE", `/v1/lease-drafts/${draftId}`));
+  const withdraw = () => attempt("withdraw", () => sendApiRequest("DELETE", `/v1/lease-drafts/${draftId}`));
   // The plan tells a lessee if it voids nothing, which the API may be wrong about.
   if (isLessee && (signedAt !== null || state !== "Withdrawn"))
     return (

@@ -9,7 +9,7 @@ import { downGpuSecOf } from "../../../server/protocol/leasing/maintenance.ts";
 import { proofPath } from "../../../server/wording/papers/invoice.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
-import { hrefOf, useAnswer, useList } from "../../api/api.tsx";
+import { hrefOf, useApiQuery, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { ListTable } from "../../components/DataTable.tsx";
@@ -35,7 +35,7 @@ import { useFacilityName } from "./useFacilityName.ts";
 export function LeasePart({ leaseId }: { leaseId: string }) {
   const moneyOf = useMoneyOf();
   const words = useWords(leasesWords);
-  const lease = useAnswer("/v1/leases/:leaseId", { params: { leaseId } });
+  const lease = useApiQuery("/v1/leases/:leaseId", { params: { leaseId } });
   return (
     <div data-testid="lease">
       <Answered of={lease}>
@@ -77,7 +77,7 @@ interface LeaseProps {
 function LeaseActs({ lease }: { lease: Lease }) {
   const words = useWords(leasesWords);
   const { account } = useWallet();
-  const chainTimeAt = useAnswer("/v1/summary").data?.chainTimeAt;
+  const chainTimeAt = useApiQuery("/v1/summary").data?.chainTimeAt;
   const monthEndAt = addMonths(BigInt(lease.startAt), lease.settledCount + 1);
   const isMonthOver = chainTimeAt !== undefined && BigInt(chainTimeAt) >= monthEndAt;
   if (lease.settledCount === lease.endCount) return <LeaseState lease={lease} />;
@@ -175,7 +175,7 @@ function Calculation({ lease, money }: LeaseProps) {
   const invoices = useList("/v1/leases/:leaseId/invoices", "after", asked);
   const amount = (assets: string) => <Amount assets={assets} {...money} />;
   const down = useWords(maintenanceWords);
-  const excused = useAnswer("/v1/leases/:leaseId/maintenance", { params: { leaseId } }).data?.excused;
+  const excused = useApiQuery("/v1/leases/:leaseId/maintenance", { params: { leaseId } }).data?.excused;
   const gpuHours = (gpuSec: bigint | string) => amountText((BigInt(gpuSec) * 100n) / 3600n, 2, language);
   const maintainedSecOf = ({ periodIndex }: Invoice) =>
     BigInt(excused?.find((one) => one.periodIndex === periodIndex)?.gpuSec ?? 0n);

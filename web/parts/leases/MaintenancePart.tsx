@@ -19,7 +19,7 @@ import {
 import { typedCount } from "../../../server/wording/typedAmount.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
@@ -36,9 +36,9 @@ export function MaintenancePart({ lease }: { lease: Lease }) {
   const { language } = useLanguage();
   const isOwn = useIsOwn();
   const { leaseId, lotId, endCount } = lease;
-  const maintenance = useAnswer("/v1/leases/:leaseId/maintenance", { params: { leaseId } });
-  const operator = useAnswer("/v1/lots/:lotId", { params: { lotId } }).data?.operator;
-  const nowAt = BigInt(useAnswer("/v1/summary").data?.chainTimeAt ?? 0);
+  const maintenance = useApiQuery("/v1/leases/:leaseId/maintenance", { params: { leaseId } });
+  const operator = useApiQuery("/v1/lots/:lotId", { params: { lotId } }).data?.operator;
+  const nowAt = BigInt(useApiQuery("/v1/summary").data?.chainTimeAt ?? 0);
   if (maintenance.data?.isPossible === false) return null;
   const isRunning = lease.state === "Running";
   return (

@@ -1,7 +1,7 @@
 import { Group } from "@mantine/core";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
 import { Amount } from "../../components/Amount.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -27,7 +27,7 @@ export function RentPart(props: RentPartProps) {
 /** The rent in one token, and the button that collects it. */
 function Waiting({ account, money, texts }: RentPartProps) {
   const words = { ...useWords(financingWords), ...texts };
-  const rent = useAnswer("/v1/payees/:address/rent", { params: { address: account }, query: { asset: money.asset } });
+  const rent = useApiQuery("/v1/payees/:address/rent", { params: { address: account }, query: { asset: money.asset } });
   const action = planned(words.collect, async (context) => {
     const { collectRent } = await import("../../../server/actions/operator/leases.ts");
     return await collectRent.plan(context, { asset: money.asset });

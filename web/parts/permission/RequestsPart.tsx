@@ -3,7 +3,7 @@ import { useState } from "react";
 import { MAX_NOTE_LENGTH, type CredentialRequest, type GateFacts } from "../../../server/schemas/credentials.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
-import { tell, useAnswer, useList } from "../../api/api.tsx";
+import { sendApiRequest, useApiQuery, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
@@ -21,7 +21,7 @@ const MONTH_COUNTS = [6, 12, 24, 36];
 export function RequestsPart() {
   const words = useWords(permissionWords);
   const account = useWallet().account?.toLowerCase();
-  const gate = useAnswer("/v1/gate").data;
+  const gate = useApiQuery("/v1/gate").data;
   const isProvider = gate?.providers.some((provider) => provider.toLowerCase() === account) === true;
   const requests = useList("/v1/credential-requests", "before", isProvider ? { query: { state: "Requested" } } : null);
   if (!isProvider) return null;
@@ -81,7 +81,9 @@ export function Request({ gate, request }: { gate: GateFacts; request: Credentia
           variant="default"
           disabled={reason.trim() === ""}
           loading={busyWith !== undefined}
-          onClick={() => attempt("decline", () => tell("POST", "/v1/credential-requests/decline", { holder, reason }))}
+          onClick={() =>
+            attempt("decline", () => sendApiRequest("POST", "/v1/credential-requests/decline", { holder, reason }))
+          }
         >
           {words.decline}
         </Button>

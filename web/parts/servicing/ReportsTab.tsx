@@ -1,7 +1,7 @@
 import { Anchor, Group } from "@mantine/core";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { ReportListItem } from "../../../server/schemas/reports.ts";
-import { hrefOf, useAnswer } from "../../api/api.tsx";
+import { hrefOf, useApiQuery } from "../../api/api.tsx";
 import { ArrearsAmount } from "../../components/Arrears.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -17,7 +17,7 @@ const FORMATS = { pdf: "PDF", xlsx: "Excel", json: "JSON" };
 export function ReportsTab({ facility: { address } }: { facility: Facility }) {
   const words = useWords(facilityWords);
   const { language } = useLanguage();
-  const reports = useAnswer("/v1/facilities/:address/reports", { params: { address } });
+  const reports = useApiQuery("/v1/facilities/:address/reports", { params: { address } });
   const columns: Column<ReportListItem>[] = [
     {
       title: words.month,

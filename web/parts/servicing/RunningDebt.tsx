@@ -2,7 +2,7 @@ import { Alert } from "@mantine/core";
 import type { ReactNode } from "react";
 import { debtFiguresOf } from "../../../server/actions/sponsor/debtFigures.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { ArrearsAlert } from "../../components/Arrears.tsx";
 import { InMoney } from "../../components/Money.tsx";
 import { Answered } from "../../components/States.tsx";
@@ -16,7 +16,7 @@ export function RunningDebt({ facility, children }: { facility: Facility; childr
   const { language } = useLanguage();
   const { address, arrears, classes, assetSymbol: unit, assetDecimalCount: decimalCount } = facility;
   const format = usePriceFormatter({ unit, decimalCount });
-  const servicing = useAnswer("/v1/facilities/:address/servicing", { params: { address } });
+  const servicing = useApiQuery("/v1/facilities/:address/servicing", { params: { address } });
   const wait = usePaymentWait(facility);
   return (
     <InMoney of={{ unit, decimalCount }}>

@@ -1,5 +1,5 @@
 import type { Facility } from "../../../server/schemas/api.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { deadlineText, epochText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { paymentWaitWords } from "./paymentWaitWords.ts";
@@ -8,7 +8,7 @@ import { paymentWaitWords } from "./paymentWaitWords.ts";
 export function usePaymentWait({ address }: Facility): string | undefined {
   const words = useWords(paymentWaitWords);
   const { language } = useLanguage();
-  const wait = useAnswer("/v1/facilities/:address/next-payment", { params: { address } }).data?.wait;
+  const wait = useApiQuery("/v1/facilities/:address/next-payment", { params: { address } }).data?.wait;
   if (wait === undefined || wait === null) return undefined;
   // The page already shows the date and the facility's state.
   if (wait.kind === "DateToCome" || wait.kind === "NotPaying") return undefined;

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import type { Facility } from "../../../server/schemas/api.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { Answered } from "../../components/States.tsx";
 import { useLanguage } from "../../language.tsx";
 import { useSigns } from "../../signs.tsx";
@@ -18,8 +18,8 @@ export function WithFacts({ facility, without, children }: WithFactsProps) {
   const { language } = useLanguage();
   const signs = useSigns();
   const asked = { params: { address: facility.address } };
-  const value = useAnswer("/v1/facilities/:address/value", asked);
-  const calendar = useAnswer("/v1/facilities/:address/calendar", asked);
+  const value = useApiQuery("/v1/facilities/:address/value", asked);
+  const calendar = useApiQuery("/v1/facilities/:address/calendar", asked);
   return (
     <>
       <Answered of={value}>

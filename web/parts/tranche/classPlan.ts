@@ -1,6 +1,6 @@
 import { useMemo } from "react";
 import { classPlanOf, type ClassPlan } from "../../../server/model/quote.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
 
 /**
@@ -11,8 +11,8 @@ export function useClassPlans(classToken: string | undefined): ReadonlyMap<strin
   const facility = useCoins().facilityOf(classToken);
   const asked =
     facility === undefined || facility.state === "Raising" ? null : { params: { address: facility.address } };
-  const value = useAnswer("/v1/facilities/:address/value", asked).data;
-  const calendar = useAnswer("/v1/facilities/:address/calendar", asked).data;
+  const value = useApiQuery("/v1/facilities/:address/value", asked).data;
+  const calendar = useApiQuery("/v1/facilities/:address/calendar", asked).data;
   return useMemo(() => {
     if (value === undefined || calendar === undefined) return new Map();
     return new Map(value.classes.map((one) => [one.token, classPlanOf(one, calendar.items, BigInt(value.asOfAt))]));

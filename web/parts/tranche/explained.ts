@@ -57,7 +57,7 @@ function lotFiguresOf({ facility, language }: Facts): Explained[] {
 }
 
 /** Writes amounts of the facility's token for a sentence, by default in short form. */
-export function moneyOf(
+export function createTokenFormatter(
   { facility, language, signs }: Facts,
   write?: typeof amountText,
 ): (assets: bigint | string) => string {
@@ -79,7 +79,7 @@ export function hasValue({ lotIds }: Facility, { computedAt }: FacilityValue): b
 
 function navOf(facts: Facts): Explained {
   const { facility, value, language } = facts;
-  const [words, money] = [minuteWords[language], moneyOf(facts)];
+  const [words, money] = [minuteWords[language], createTokenFormatter(facts)];
   if (facility.state === "Raising") {
     const [raised, target] = [money(facility.escrowAssets), sumOf(facility.classes.map((one) => one.targetAssets))];
     return { label: words.nav, figure: raised, sentence: words.navRaising(raised, money(target)) };
@@ -87,7 +87,7 @@ function navOf(facts: Facts): Explained {
   if (!hasValue(facility, value)) return { label: words.nav, figure: "—", sentence: words.navNone };
   const { parts } = value;
   // Short forms such as 1.95M would not add up, so these amounts are written in full.
-  const full = moneyOf(facts, amountText);
+  const full = createTokenFormatter(facts, amountText);
   const cashAssets = sumOf([
     parts.escrowAssets,
     parts.collectionsExitAssets,
@@ -113,7 +113,7 @@ function navOf(facts: Facts): Explained {
 
 function reserveOf(facts: Facts): Explained {
   const { facility, language } = facts;
-  const [words, money] = [minuteWords[language], moneyOf(facts)];
+  const [words, money] = [minuteWords[language], createTokenFormatter(facts)];
   const { reserveAssets, reserveRule } = facility;
   const reserveTargetAssets = reserveRule?.dueAssets ?? facility.reserveTargetAssets;
   const explained = (sentence: string) => ({ label: words.reserve, figure: money(reserveAssets), sentence });
@@ -125,7 +125,7 @@ function reserveOf(facts: Facts): Explained {
 
 export function coverageOf(facts: Facts): Explained {
   const { facility, language } = facts;
-  const [words, money] = [minuteWords[language], moneyOf(facts)];
+  const [words, money] = [minuteWords[language], createTokenFormatter(facts)];
   const { cover, covenants } = facility;
   const { trapDscrBps, dscrPeriodCount } = covenants;
   const sentences = [

@@ -4,7 +4,7 @@ import { WAD } from "../../../server/protocol/units.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { FacilityClass } from "../../../server/schemas/facilities.ts";
 import { centOf } from "../../../server/wording/shownAmounts.ts";
-import { useAnswer, useWholeList } from "../../api/api.tsx";
+import { useApiQuery, useWholeList } from "../../api/api.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import type { Facts } from "./explained.ts";
 import { headlinesOf } from "./trancheTexts.ts";
@@ -24,7 +24,7 @@ function useOrderList({ state }: Facility, { token }: FacilityClass, side: "buy"
 /** Asks for what `useTranche` needs while the facts are still on their way, which saves a round of requests. */
 export function useTrancheAhead(facility: Facility, of: FacilityClass): void {
   useOrderList(facility, of, "sell");
-  useAnswer("/v1/facilities/:address/outcomes", { params: { address: facility.address } });
+  useApiQuery("/v1/facilities/:address/outcomes", { params: { address: facility.address } });
 }
 
 /** One side of a tranche's orders. There are none until all pages are read, because the best can be on the last. */
@@ -41,7 +41,7 @@ export function useOrders({ facility, value }: Facts, of: FacilityClass, side: "
 export function useTranche(facts: Facts, of: FacilityClass, assets = 0n) {
   const { facility, value } = facts;
   const { orders, asks, account, ...book } = useOrders(facts, of, "sell");
-  const answer = useAnswer("/v1/facilities/:address/outcomes", { params: { address: facility.address } });
+  const answer = useApiQuery("/v1/facilities/:address/outcomes", { params: { address: facility.address } });
   const quoted = orders?.filter((order) => isQuoted(order, of));
   // No estimated value stands in for a book that was not read.
   const quote = quoted && buyingQuote(facts, of, quoted);

@@ -69,7 +69,7 @@ export function coinsOf({ report: { assetDecimalCount }, currency }: ReportFacts
   };
 }
 
-export function moneyOf(facts: ReportFacts): Money {
+export function summarizeMoney(facts: ReportFacts): Money {
   const coins = coinsOf(facts);
   const parts = facts.dates.map((date) => partsOf(date, coins));
   const balances = facts.report.classes.map((one) => balanceOf(one, parts.flat(), coins));

@@ -4,7 +4,7 @@ import type { ClassDate } from "../../../schemas/facilities.ts";
 import { SERVICING_WORDS } from "../../../wording/servicingWords.ts";
 import { decimalText } from "../../../wording/shownAmounts.ts";
 import { covenantTestsOf } from "./covenants.ts";
-import { coinsOf, MILLION, moneyOf } from "./money.ts";
+import { coinsOf, MILLION, summarizeMoney } from "./money.ts";
 
 // A report's figures, and the words for amounts, dates and parties that all its sections use.
 
@@ -88,7 +88,7 @@ export function paperOf(facts: ReportFacts) {
     arrearsParts: arrears.map((part, place) => ({ ...part, assets: owed[place]! })),
     facility,
     coins,
-    money: moneyOf(facts),
+    money: summarizeMoney(facts),
     tests: covenantTestsOf(facts),
     equityIndex,
     heldLots: facts.lots.filter(({ lotId }) => facility.lotIds.includes(lotId)),

@@ -3,7 +3,7 @@ import { useId, useState } from "react";
 import { EvidenceText } from "../../../components/Badges.tsx";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { DoubledBoard } from "../../../../server/audit/servedLots.ts";
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Hint } from "../../../components/Hint.tsx";
@@ -28,7 +28,7 @@ export function Duplicates({ isAsked: isAskedFirst }: { isAsked: boolean }) {
   const [isAsked, setAsked] = useState(isAskedFirst);
   return (
     <Section id="duplicates" title={words.title} lead={words.lead}>
-      <Answered of={useAnswer("/v1/lots", { query: { isRetired: "false", limit: 200 } })} isEmpty={() => false}>
+      <Answered of={useApiQuery("/v1/lots", { query: { isRetired: "false", limit: 200 } })} isEmpty={() => false}>
         {({ items, next }) =>
           isAsked || (next === null && items.reduce((sum, { gpuCount }) => sum + gpuCount, 0) <= MOST_UNASKED_COUNT) ? (
             <AllLots />

@@ -4,7 +4,7 @@ import { isInUse, stillCounting } from "../../../../server/audit/listings.ts";
 import { doubledBoards, formerDoubles, withBoards } from "../../../../server/audit/servedLots.ts";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import { deviceLists } from "../../../action/deviceLists.ts";
-import { ask } from "../../../api/api.tsx";
+import { fetchAnswer } from "../../../api/api.tsx";
 import type { Chain } from "../../../wallet/chain.ts";
 import { openPortalChain } from "../../../wallet/portalChain.ts";
 import { readPath } from "../evidence.ts";
@@ -14,7 +14,7 @@ export async function searchDuplicates(lots: readonly LotDetail[], ownChain: (()
   const served = await withBoards(readPath, lots);
   const present = doubledBoards(served);
   const counting = await countingListings(ownChain ?? visitorsChain).catch(() => undefined);
-  const lotOf = (lotId: bigint) => ask("/v1/lots/:lotId", { params: { lotId: String(lotId) } });
+  const lotOf = (lotId: bigint) => fetchAnswer("/v1/lots/:lotId", { params: { lotId: String(lotId) } });
   const former = counting?.some((listing) => !isInUse(listing))
     ? await formerDoubles(counting, { served, present }, deviceLists(), lotOf)
     : { doubled: [], uncomparedIds: [] };
@@ -34,5 +34,5 @@ async function countingListings(open: () => Promise<Chain>) {
 }
 
 async function visitorsChain(): Promise<Chain> {
-  return openPortalChain(undefined, ZeroAddress, await ask("/v1/deployment"));
+  return openPortalChain(undefined, ZeroAddress, await fetchAnswer("/v1/deployment"));
 }

@@ -5,7 +5,7 @@ import type { Facility } from "../../../../server/schemas/api.ts";
 import { MAX_SAMPLE_COUNT, SAMPLE_COUNT, SEED_PATTERN } from "../../../../server/schemas/papers.ts";
 import { typedCount } from "../../../../server/wording/typedAmount.ts";
 import { shownName } from "../../../../server/wording/givenNames.ts";
-import { askFile, useAnswer } from "../../../api/api.tsx";
+import { askFile, useApiQuery } from "../../../api/api.tsx";
 import { Fold } from "../../../components/Fold.tsx";
 import { InEnglish } from "../../../components/InEnglish.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -21,8 +21,8 @@ type Form = "zip" | "pdf";
 /** Saves the working papers of a facility and a period. */
 export function Papers() {
   const words = useWords(papersWords);
-  const facilities = useAnswer("/v1/facilities", { query: { limit: 200 } });
-  const summary = useAnswer("/v1/summary");
+  const facilities = useApiQuery("/v1/facilities", { query: { limit: 200 } });
+  const summary = useApiQuery("/v1/summary");
   return (
     <Section title={words.title} lead={words.lead}>
       <Stack gap="sm">

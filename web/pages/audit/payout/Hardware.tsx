@@ -3,7 +3,7 @@ import type { CSSProperties } from "react";
 import { gpuHourCount, type LotSpan } from "../../../../server/audit/sample.ts";
 import type { CheckedHour } from "../../../../server/audit/sampleCheck.ts";
 import type { PaymentHours } from "../../../../server/schemas/paymentBasis.ts";
-import { ask, type Answer } from "../../../api/api.tsx";
+import { fetchAnswer, type Answer } from "../../../api/api.tsx";
 import { Glyph } from "../../../components/Glyph.tsx";
 import { dateText } from "../../../format.ts";
 import { useWords } from "../../../language.tsx";
@@ -51,7 +51,7 @@ function OneLot({ spans, hours, sample }: LotsProps) {
   const { words, count } = usePayout();
   const { lotId, gpuCount, toEpoch } = spans.at(-1)!;
   const params = { lotId: String(lotId), epoch: String(toEpoch) };
-  const last = useSettled(["lot hour", params], () => ask("/v1/epochs/:epoch/lots/:lotId", { params })).data;
+  const last = useSettled(["lot hour", params], () => fetchAnswer("/v1/epochs/:epoch/lots/:lotId", { params })).data;
   const sealedCount = last?.sealed?.boardCount ?? 0;
   const isSealed = sealedCount > 0 && sealedCount === last?.reportingCount;
   const own = sample.hours.filter((hour) => hour.lotId === lotId);

@@ -10,7 +10,7 @@ import { rulesFor } from "../../../../server/older/replay.ts";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import type { HistoryEvent } from "../../../../server/schemas/history.ts";
 import { shownName } from "../../../../server/wording/givenNames.ts";
-import { ask, useWholeList, type Answer } from "../../../api/api.tsx";
+import { fetchAnswer, useWholeList, type Answer } from "../../../api/api.tsx";
 import { Glyph } from "../../../components/Glyph.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Answered, Empty, Loading, Problem } from "../../../components/States.tsx";
@@ -150,7 +150,7 @@ function OnePayout({ facility, replayed, payout }: OnePayoutProps) {
   const { address, asset, assetDecimalCount, isOlder } = facility;
   const params = { address, paymentIndex: String(payout.date.index) };
   const earnings = useSettled(["payout earnings", params], async () => {
-    const basis = await ask("/v1/facilities/:address/payments/:paymentIndex/basis", { params });
+    const basis = await fetchAnswer("/v1/facilities/:address/payments/:paymentIndex/basis", { params });
     const money = { asset, oneAssets: 10n ** BigInt(assetDecimalCount) };
     return { invoices: checkInvoices(basis, money, isOlder ? OLDER_RENT_RULES : undefined), incomes: basis.incomes };
   });

@@ -2,7 +2,7 @@ import { Button } from "@mantine/core";
 import type { CSSProperties, ReactNode } from "react";
 import type { LotSpan } from "../../../../server/audit/sample.ts";
 import { MONEY_STEPS, type CheckState } from "../../../../server/model/payout/check.ts";
-import { ask } from "../../../api/api.tsx";
+import { fetchAnswer } from "../../../api/api.tsx";
 import { Glyph } from "../../../components/Glyph.tsx";
 import { useSettled } from "../computed.ts";
 import { Lots, Reports } from "./Hardware.tsx";
@@ -23,7 +23,7 @@ export function Steps({ spans, sample, eventCount }: StepsProps) {
   const params = { address: facility.address, paymentIndex: String(check.payout.date.index) };
   const hours = useSettled(
     ["payout hours", params],
-    () => ask("/v1/facilities/:address/payments/:paymentIndex/hours", { params }),
+    () => fetchAnswer("/v1/facilities/:address/payments/:paymentIndex/hours", { params }),
     spans.length > 0,
   );
   const picture = useMoneyPicture(new Set(spans.map(({ lotId }) => lotId)).size);

@@ -5,7 +5,7 @@ import { checkHour, type CheckedHour, type HourSources } from "../../../../serve
 import type { Source } from "../../../../server/model/payout/check.ts";
 import { epochOf } from "../../../../server/protocol/units.ts";
 import { SEED_PATTERN } from "../../../../server/schemas/papers.ts";
-import { ask } from "../../../api/api.tsx";
+import { fetchAnswer } from "../../../api/api.tsx";
 import { evidenceOfApi, found, reportOfApi } from "../evidence.ts";
 
 export const SAMPLE_COUNT = 30;
@@ -74,13 +74,13 @@ function sourcesOfApi(): HourSources {
   const placed = ({ epoch, lotId, deviceIndex }: DrawnHour) => ({
     params: { epoch: String(epoch), lotId: String(lotId), deviceIndex: String(deviceIndex) },
   });
-  let deployment: ReturnType<typeof ask<"/v1/deployment">> | undefined;
+  let deployment: ReturnType<typeof fetchAnswer<"/v1/deployment">> | undefined;
   return {
-    proof: (hour) => found(ask("/v1/epochs/:epoch/lots/:lotId/devices/:deviceIndex/proof", placed(hour))),
-    absence: (hour) => found(ask("/v1/epochs/:epoch/lots/:lotId/devices/:deviceIndex/absence", placed(hour))),
+    proof: (hour) => found(fetchAnswer("/v1/epochs/:epoch/lots/:lotId/devices/:deviceIndex/proof", placed(hour))),
+    absence: (hour) => found(fetchAnswer("/v1/epochs/:epoch/lots/:lotId/devices/:deviceIndex/absence", placed(hour))),
     report: ({ epoch }, absence) => reportOfApi({ ...absence, epoch: String(epoch) }),
     async evidence(proof) {
-      const { chainId, addresses } = await (deployment ??= ask("/v1/deployment"));
+      const { chainId, addresses } = await (deployment ??= fetchAnswer("/v1/deployment"));
       return await evidenceOfApi(proof, { chainId, telemetry: addresses.telemetry, registry: addresses.registry }, 0);
     },
   };

@@ -3,7 +3,7 @@ import { useEffect, useRef, useState } from "react";
 import { Link } from "wouter";
 import { monthOf } from "../../../../server/protocol/calendar.ts";
 import type { LotRecord, RecordRow, RecordRows } from "../../../../server/schemas/record.ts";
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { Glyph } from "../../../components/Glyph.tsx";
 import { Answered } from "../../../components/States.tsx";
 import { countText, dateText, shortHex } from "../../../format.ts";
@@ -34,7 +34,7 @@ interface GpuRowsProps {
 const followed = new WeakSet<Choice>();
 
 function useMonths(lotId: string, deviceId: string) {
-  return useAnswer("/v1/lots/:lotId/record/gpus", { params: { lotId }, query: { deviceId, hasMonths: "true" } });
+  return useApiQuery("/v1/lots/:lotId/record/gpus", { params: { lotId }, query: { deviceId, hasMonths: "true" } });
 }
 
 /** The rows of a chosen GPU that is not on the table's page. */

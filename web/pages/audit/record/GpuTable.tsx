@@ -3,7 +3,7 @@ import { useRef, useState, type ReactNode } from "react";
 import { flushSync } from "react-dom";
 import type { LotRecord, RecordQuery } from "../../../../server/schemas/record.ts";
 import { EFFICIENCY_NAME } from "../../../../server/wording/efficiency.ts";
-import { hrefOf, useAnswer } from "../../../api/api.tsx";
+import { hrefOf, useApiQuery } from "../../../api/api.tsx";
 import { Glyph } from "../../../components/Glyph.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered } from "../../../components/States.tsx";
@@ -42,7 +42,7 @@ export function GpuTable({ record, period, choice, children }: GpuTableProps) {
   const [isUnfolded, setUnfolded] = useState(false);
   const params = { lotId };
   const query = { limit: PAGE_COUNT, sort, isReversed: String(isReversed), after: cursors.at(-1) };
-  const page = useAnswer("/v1/lots/:lotId/record/gpus", { params, query });
+  const page = useApiQuery("/v1/lots/:lotId/record/gpus", { params, query });
   const rows = page.data?.items.slice(0, isUnfolded ? PAGE_COUNT : FIRST_COUNT) ?? [];
   const next = page.data?.next ?? null;
   const otherCount = gpuCount - rows.length;

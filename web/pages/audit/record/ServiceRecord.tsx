@@ -6,7 +6,7 @@ import type { IdentitySearch } from "../../../../server/schemas/registry.ts";
 import { monthOf } from "../../../../server/protocol/calendar.ts";
 import { countryName } from "../../../../server/wording/countries.ts";
 import { shownName } from "../../../../server/wording/givenNames.ts";
-import { useAnswer, type Answer } from "../../../api/api.tsx";
+import { useApiQuery, type Answer } from "../../../api/api.tsx";
 import { useCoins } from "../../../api/coins.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
@@ -38,8 +38,8 @@ interface ServiceRecordProps {
 export function ServiceRecord({ lotId, anchor, search }: ServiceRecordProps) {
   const words = useWords(serviceWords);
   const names = useWords(recordNames);
-  const lot = useAnswer("/v1/lots/:lotId", { params: { lotId } });
-  const record = useAnswer("/v1/lots/:lotId/record", { params: { lotId } });
+  const lot = useApiQuery("/v1/lots/:lotId", { params: { lotId } });
+  const record = useApiQuery("/v1/lots/:lotId/record", { params: { lotId } });
   const period = record.data && spanEpochs(record.data);
   const [choice, choose] = useState<Choice | undefined>(anchor === undefined ? undefined : { deviceId: anchor });
   const data = lot.data && record.data && { lot: lot.data, record: record.data };

@@ -5,7 +5,7 @@ import { useSearchParams } from "wouter";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { ViewingKeys } from "../../../../server/protocol/sealed/keys.ts";
 import { missingHistoryIn } from "../../../../server/protocol/history.ts";
-import { useAnswer, useWholeList } from "../../../api/api.tsx";
+import { useApiQuery, useWholeList } from "../../../api/api.tsx";
 import { Hint } from "../../../components/Hint.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -34,7 +34,7 @@ export default function SealedPage() {
   return (
     <>
       <PageHead title={words.title} lead={words.lead} />
-      <Answered of={useAnswer("/v1/summary")}>
+      <Answered of={useApiQuery("/v1/summary")}>
         {({ lastEpoch }) => (
           <Answered of={lots} empty={empty}>
             {(list) => (lastEpoch === null ? empty : <Check lots={list} lastEpoch={lastEpoch} />)}

@@ -1,7 +1,7 @@
 import type { EpochDetail, LotDetail } from "../../../../server/schemas/api.ts";
 import type { ViewingKeys } from "../../../../server/protocol/sealed/keys.ts";
 import { readingDomain } from "../../../../server/protocol/telemetry/reading.ts";
-import { ask } from "../../../api/api.tsx";
+import { fetchAnswer } from "../../../api/api.tsx";
 import type { Eip1193Provider } from "../../../wallet/eip1193.ts";
 import { found } from "../evidence.ts";
 import type { CheckedMeter, MeterQuestion, MeterReply } from "./meterWorker.ts";
@@ -22,14 +22,14 @@ export async function checkMeter(
   signal: AbortSignal,
 ): Promise<MeterResult | null> {
   const { lotId } = lot;
-  const detail = await found(ask("/v1/epochs/:epoch", { params: { epoch } }));
+  const detail = await found(fetchAnswer("/v1/epochs/:epoch", { params: { epoch } }));
   if (!detail?.report?.meters.some((meter) => meter.lotId === lotId)) return null;
   const [{ chainId, startBlock, addresses }, earlier] = await Promise.all([
-    ask("/v1/deployment"),
+    fetchAnswer("/v1/deployment"),
     reportedBefore(epoch),
   ]);
   // The lot may have moved since.
-  const { siteId = lot.siteId } = await ask("/v1/epochs/:epoch/lots/:lotId", { params: { epoch, lotId } });
+  const { siteId = lot.siteId } = await fetchAnswer("/v1/epochs/:epoch/lots/:lotId", { params: { epoch, lotId } });
   const { isFinal, ...facts } =
     wallet === undefined
       ? { report: detail.report, before: earlier?.report ?? null, isFinal: detail.state === "Final" }
@@ -42,9 +42,9 @@ export async function checkMeter(
 
 /** The newest epoch before this one that was not skipped. */
 async function reportedBefore(before: string): Promise<EpochDetail | undefined> {
-  const { items, next } = await ask("/v1/epochs", { query: { before } });
+  const { items, next } = await fetchAnswer("/v1/epochs", { query: { before } });
   const epoch = items.find(({ state }) => state !== "Skipped")?.epoch;
-  if (epoch !== undefined) return await ask("/v1/epochs/:epoch", { params: { epoch } });
+  if (epoch !== undefined) return await fetchAnswer("/v1/epochs/:epoch", { params: { epoch } });
   return next === null ? undefined : await reportedBefore(next);
 }
 

@@ -1,7 +1,7 @@
 import { Alert, Anchor, Group, Stack, Text } from "@mantine/core";
 import { Link, useParams } from "wouter";
 import type { AllocationDetail } from "../../../../server/schemas/compute/allocation.ts";
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { IfOpen } from "../../../components/IfOpen.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
@@ -23,7 +23,7 @@ export default function AllocationPage() {
   const { allocationId } = useParams<{ allocationId: string }>();
   const market = useWords(computeWords);
   const words = useWords(hoursWords);
-  const answer = useAnswer("/v1/compute/allocations/:allocationId", { params: { allocationId } });
+  const answer = useApiQuery("/v1/compute/allocations/:allocationId", { params: { allocationId } });
   return (
     <>
       <PageHead
@@ -47,7 +47,7 @@ function RentalEnd({ allocation }: { allocation: AllocationDetail }) {
   const { stop, endAt, untilAt, nextAllocationId, hosting } = allocation;
   const { localTime, nextAt } = useFormatter();
   const words = useWords(allocationWords);
-  const next = useAnswer(
+  const next = useApiQuery(
     "/v1/compute/allocations/:allocationId",
     nextAllocationId === null ? null : { params: { allocationId: nextAllocationId } },
   ).data;

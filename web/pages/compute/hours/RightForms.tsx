@@ -7,7 +7,7 @@ import { HOUR_SEC } from "../../../../server/protocol/seconds.ts";
 import { BPS } from "../../../../server/protocol/units.ts";
 import { typedAccount } from "../../../../server/wording/typedAddress.ts";
 import { planned } from "../../../action/planned.tsx";
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { ChosenPanel } from "../../../parts/compute/Chosen.tsx";
@@ -82,7 +82,7 @@ function ResellForm({ right, gpuCount }: FormProps) {
   const { money, price } = formatter;
   const words = useWords(hoursWords);
   const asked = useAmountInput(money.decimalCount);
-  const series = useAnswer("/v1/compute/series/:seriesId", { params: { seriesId: right.series.seriesId } }).data;
+  const series = useApiQuery("/v1/compute/series/:seriesId", { params: { seriesId: right.series.seriesId } }).data;
   const firstAssets = BigInt(right.priceAssets);
   // A listing costs at most the largest refund. That is above the first price only where a bond covers the right.
   const isBonded = rightOf(BigInt(right.rightId)).priceAssets === 0n || series?.funds.sellableAssets !== null;

@@ -2,7 +2,7 @@ import { Alert, Anchor, Stack } from "@mantine/core";
 import { Link, useParams } from "wouter";
 import type { Series } from "../../../../server/schemas/compute/series.ts";
 import { seriesName } from "../../../../server/protocol/compute/book.ts";
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { IfOpen } from "../../../components/IfOpen.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
@@ -23,7 +23,7 @@ export default function SeriesPage() {
   const { seriesId } = useParams<{ seriesId: string }>();
   const market = useWords(computeWords);
   const words = useWords(seriesWords);
-  const answer = useAnswer("/v1/compute/series/:seriesId", { params: { seriesId } });
+  const answer = useApiQuery("/v1/compute/series/:seriesId", { params: { seriesId } });
   const { language } = useLanguage();
   const series = answer.data;
   return (

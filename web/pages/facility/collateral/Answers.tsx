@@ -1,5 +1,5 @@
 import type { CSSProperties, ReactNode } from "react";
-import { commitmentOf, sumThrough, type BackingLot } from "../../../../server/model/backing.ts";
+import { findCommittedTerm, sumThrough, type BackingLot } from "../../../../server/model/backing.ts";
 import { BPS } from "../../../../server/protocol/units.ts";
 import { roundedParts } from "../../../../server/wording/shownAmounts.ts";
 import { describeSaving } from "../../../../server/wording/earlyExit.ts";
@@ -102,7 +102,7 @@ export function Behind({ facts, of, debtName, backing, cover }: Shown) {
 /** For how long the lease with the most rent binds its lessee. */
 export function Committed({ facts, of, debtName, leases, cover, outcomes }: Shown) {
   const { words, short, month, day, percent } = textsOf(facts);
-  const { largest, untilAt, partBps, fixedAssets, usedAssets, isShort } = commitmentOf(leases, cover);
+  const { largest, untilAt, partBps, fixedAssets, usedAssets, isShort } = findCommittedTerm(leases, cover);
   const next = facts.calendar.find(({ state }) => state !== "Paid");
   const dues = next?.classes
     .slice(0, -1)

@@ -1,9 +1,9 @@
 import { NativeSelect } from "@mantine/core";
 import { useState } from "react";
 import { useSearchParams } from "wouter";
-import { coverOf, leasesAhead, stakeOf, type Backing } from "../../../../server/model/backing.ts";
+import { compareDebtWithSale, leasesAhead, stakeOf, type Backing } from "../../../../server/model/backing.ts";
 import type { Facility } from "../../../../server/schemas/api.ts";
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { Fold } from "../../../components/Fold.tsx";
 import { Loading, Problem } from "../../../components/States.tsx";
 import { priceText } from "../../../format.ts";
@@ -55,7 +55,7 @@ function ForTranche({ facts, backing }: { facts: Facts; backing: Backing }) {
   const { results, quote, outcomes, isLoading, problem, retry } = useTranche(facts, of);
   const equity = useTranche(facts, offered.at(-1)!).results;
   const last = paymentCount === 0 ? null : { params: { address, paymentIndex: String(paymentCount - 1) } };
-  const sources = useAnswer("/v1/facilities/:address/payments/:paymentIndex/flow", last).data?.sources;
+  const sources = useApiQuery("/v1/facilities/:address/payments/:paymentIndex/flow", last).data?.sources;
   const usedAssets = (lotId: string) =>
     sources ? BigInt(sources.find((one) => one.lotId === lotId)?.assets ?? 0) : null;
   const name = trancheName(facility, of, language);
@@ -65,7 +65,7 @@ function ForTranche({ facts, backing }: { facts: Facts; backing: Backing }) {
     debtName: of.kind !== "Senior" ? words.allDebt : of.classIndex === 0 ? words.debt(name) : words.debtThrough(name),
     backing,
     leases: leasesAhead(facts, backing.lots, usedAssets),
-    cover: coverOf(outcomes, of),
+    cover: compareDebtWithSale(outcomes, of),
     outcomes,
   };
   const losses = { results, heldShares, stake: stakeOf(facility, of, heldShares, quote?.dirtyWad) };

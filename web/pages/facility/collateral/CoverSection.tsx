@@ -1,6 +1,6 @@
 import { useState, type CSSProperties } from "react";
 import {
-  commitmentOf,
+  findCommittedTerm,
   knownSum,
   sumThrough,
   type CoverPoint,
@@ -86,7 +86,7 @@ function headingOf(shown: Shown): [title: string, risk?: string] {
   const { words, month, percent } = textsOf(shown.facts);
   const { cover, leases } = shown;
   const [first, last, exit] = [cover[0]!, cover.at(-1)!, exitOf(shown)];
-  const { largest, untilAt, isShort } = commitmentOf(leases, cover);
+  const { largest, untilAt, isShort } = findCommittedTerm(leases, cover);
   if (first.debtAssets === 0n) return [words.noDebt];
   if (isShort && untilAt !== null && last.debtAssets === 0n) {
     const title = words.outlasts(monthsBetween(first.at, untilAt), monthsBetween(first.at, last.at));

@@ -6,7 +6,7 @@ import type { Bond } from "../../../../server/schemas/registry.ts";
 import { countryName } from "../../../../server/wording/countries.ts";
 import { CURVE_LINK_WORDS } from "../../../../server/wording/indexWords.ts";
 import { percentDownText } from "../../../../server/wording/ratios.ts";
-import { useAnswer, useList } from "../../../api/api.tsx";
+import { useApiQuery, useList } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { ListTable, type Column } from "../../../components/DataTable.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
@@ -29,7 +29,7 @@ export function LotDetails({ facts, lot, worth, leases, isSubordinate, isPledged
   const { words } = textsOf(facts);
   const [named, valued] = [collateralWords[language], facilityWords[language]];
   const asked = isPledged ? { params: { address: facility.address } } : null;
-  const price = useAnswer("/v1/facilities/:address/release-prices", asked).data?.lots.find(
+  const price = useApiQuery("/v1/facilities/:address/release-prices", asked).data?.lots.find(
     ({ lotId }) => lotId === lot.lotId,
   );
   const figures: (false | undefined | [label: string, figure: ReactNode, note?: string])[] = [

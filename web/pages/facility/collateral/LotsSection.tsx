@@ -8,7 +8,7 @@ import type { Lease } from "../../../../server/schemas/leases.ts";
 import { gradeName } from "../../../../server/wording/ratingScale.ts";
 import { percentDownText } from "../../../../server/wording/ratios.ts";
 import { roundedParts } from "../../../../server/wording/shownAmounts.ts";
-import { hrefOf, useAnswer, useWholeList } from "../../../api/api.tsx";
+import { hrefOf, useApiQuery, useWholeList } from "../../../api/api.tsx";
 import { useProfile } from "../../../api/profiles.ts";
 import { Fold } from "../../../components/Fold.tsx";
 import { Glyph } from "../../../components/Glyph.tsx";
@@ -39,8 +39,8 @@ export function WithBacking({ facts, children }: { facts: Facts; children: (back
   const lots = useWholeList("/v1/lots", "after", { query: { facility: address, ...WHOLE } });
   const leases = useWholeList("/v1/leases", "after", { query: { payee: address, ...WHOLE } });
   const values = useWholeList("/v1/facilities/:address/lot-values", "after", isOlder ? null : asked);
-  const listing = useAnswer("/v1/facilities/:address/listing", asked);
-  const outcomes = useAnswer("/v1/facilities/:address/outcomes", asked).data;
+  const listing = useApiQuery("/v1/facilities/:address/listing", asked);
+  const outcomes = useApiQuery("/v1/facilities/:address/outcomes", asked).data;
   const lotValues = isOlder ? [] : values.data;
   if (lots.data && leases.data && lotValues && listing.data && ![lots, leases, values].some(({ hasMore }) => hasMore))
     return children(
@@ -62,7 +62,7 @@ export function LotsSection({ facts, backing }: { facts: Facts; backing: Backing
   const asked = { params: { address } };
   const bonds = useWholeList("/v1/bonds", "after", { query: { facility: address, ...WHOLE } });
   const late = useWholeList("/v1/facilities/:address/receivables", "after", { ...asked, query: { state: "Overdue" } });
-  const isInDollars = useAnswer("/v1/currencies").data?.items[0]?.asset === facility.asset;
+  const isInDollars = useApiQuery("/v1/currencies").data?.items[0]?.asset === facility.asset;
   const dollars = (assets: bigint) => (isInDollars ? whole(assets) : <Dollars assets={assets} digitCount={0} />);
   /** A column in whole tokens, rounded so that it adds up to its total. */
   const column = (amounts: (bigint | null)[]) =>

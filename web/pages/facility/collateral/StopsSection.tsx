@@ -7,7 +7,7 @@ import { Grid, noted } from "../../../components/Grid.tsx";
 import { Caution } from "../../../components/Hint.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { percentText } from "../../../format.ts";
-import { moneyOf } from "../../../parts/tranche/explained.ts";
+import { createTokenFormatter } from "../../../parts/tranche/explained.ts";
 import { offerWords } from "../offer/offerWords.ts";
 import { chanceOf } from "../offer/stack.ts";
 import { lossText, trancheName } from "../../../parts/tranche/trancheTexts.ts";
@@ -80,7 +80,7 @@ export function StopsSection({ facts, of, leases, outcomes, results, equity, sta
           words.lossTitle(trancheName(facility, of, language), of.kind === "Senior"),
           heldShares > 0n
             ? words.onShares(shares(heldShares))
-            : words.onExample(stake ? moneyOf(facts)(stake.assets) : unknown),
+            : words.onExample(stake ? createTokenFormatter(facts)(stake.assets) : unknown),
           ...(equity ? [words.lossTitle(trancheName(facility, facility.classes.at(-1)!, language), false)] : []),
         ]}
         textCount={3}

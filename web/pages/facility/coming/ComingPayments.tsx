@@ -6,7 +6,7 @@ import { Section } from "../../../components/Section.tsx";
 import { Empty, Loading } from "../../../components/States.tsx";
 import { amountText, dateText } from "../../../format.ts";
 import { inBoth, useWords } from "../../../language.tsx";
-import { moneyOf, type Facts } from "../../../parts/tranche/explained.ts";
+import { createTokenFormatter, type Facts } from "../../../parts/tranche/explained.ts";
 import { trancheName } from "../../../parts/tranche/trancheTexts.ts";
 import { useTranche } from "../../../parts/tranche/useTranche.ts";
 import { usePaymentWait } from "../../../parts/servicing/paymentWait.ts";
@@ -72,7 +72,7 @@ export function ComingPayments({ facts, of, assets }: { facts: Facts; of: Facili
   );
   if (isLoading || totalAssets === 0n)
     return <Section title={words.title}>{isLoading ? <Loading /> : <Empty title={words.none}>{wait}</Empty>}</Section>;
-  const money = moneyOf(facts, amountText);
+  const money = createTokenFormatter(facts, amountText);
   const count = payments.length;
   const brought = levelMonthCount
     ? words.level(money(payments[0]!.assets), levelMonthCount, count)

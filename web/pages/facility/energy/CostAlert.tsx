@@ -1,7 +1,7 @@
 import { Alert, Text } from "@mantine/core";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import { BUDGET_WORDS } from "../../../../server/wording/budgetWords.ts";
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { useMoney } from "../../../components/Money.tsx";
 import { useLanguage } from "../../../language.tsx";
 import { useAmountText } from "../../../signs.tsx";
@@ -10,7 +10,10 @@ import { useAmountText } from "../../../signs.tsx";
 export function CostAlert({ facility: { address, lotIds } }: { facility: Facility }) {
   const words = BUDGET_WORDS[useLanguage().language];
   const amount = useAmountText(useMoney());
-  const energy = useAnswer("/v1/facilities/:address/energy", lotIds.length === 0 ? null : { params: { address } }).data;
+  const energy = useApiQuery(
+    "/v1/facilities/:address/energy",
+    lotIds.length === 0 ? null : { params: { address } },
+  ).data;
   if (energy?.comparison?.isOverFee !== true) return null;
   const { metered, budgeted, feeAssets } = energy.comparison;
   return (

@@ -5,7 +5,7 @@ import { HOUR_SEC } from "../../../../server/protocol/seconds.ts";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import type { EnergyComparison } from "../../../../server/schemas/energy.ts";
 import { pueText, tenthsOfKWh } from "../../../../server/wording/energyLines.ts";
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Hint } from "../../../components/Hint.tsx";
@@ -22,8 +22,8 @@ export function EnergySection({ facility: { address } }: { facility: Facility })
   const words = useWords(energyWords);
   const { language } = useLanguage();
   const [chosen, choose] = useState<string>();
-  const energy = useAnswer("/v1/facilities/:address/energy", { params: { address }, query: { month: chosen } });
-  const reports = useAnswer("/v1/facilities/:address/reports", { params: { address } }).data?.items ?? [];
+  const energy = useApiQuery("/v1/facilities/:address/energy", { params: { address }, query: { month: chosen } });
+  const reports = useApiQuery("/v1/facilities/:address/reports", { params: { address } }).data?.items ?? [];
   return (
     <Section
       title={words.title}

@@ -4,7 +4,7 @@ import { rentAt } from "../../../../server/model/lease.ts";
 import type { Lease } from "../../../../server/schemas/leases.ts";
 import type { PoolLot } from "../../../../server/schemas/pool.ts";
 import { gradeText } from "../../../../server/wording/ratingScale.ts";
-import { useAnswer, useWholeList } from "../../../api/api.tsx";
+import { useApiQuery, useWholeList } from "../../../api/api.tsx";
 import { useProfile } from "../../../api/profiles.ts";
 import { Bar } from "../../../components/Bar.tsx";
 import { Fact } from "../../../components/Fact.tsx";
@@ -16,14 +16,14 @@ import { Answered } from "../../../components/States.tsx";
 import { amountText, bracketed, countText, dateText, percentText, shortHex } from "../../../format.ts";
 import { dealWords } from "../../../words/deal.ts";
 import { collateralWords } from "../collateralWords.ts";
-import { moneyOf, type Facts } from "../../../parts/tranche/explained.ts";
+import { createTokenFormatter, type Facts } from "../../../parts/tranche/explained.ts";
 import { hardwareWords } from "./hardwareWords.ts";
 
 /** The largest lots that a facility holds or lists, with their lessees. */
 export function HardwareSection({ facts }: { facts: Facts }) {
   const { facility, language } = facts;
   const words = hardwareWords[language];
-  const answer = useAnswer("/v1/facilities/:address/pool", { params: { address: facility.address } });
+  const answer = useApiQuery("/v1/facilities/:address/pool", { params: { address: facility.address } });
   const pool = answer.data;
   const operators = pool?.operators ?? [];
   const name = useProfile(operators[0] ?? "")?.name ?? shortHex(operators[0] ?? "");
@@ -39,7 +39,7 @@ export function HardwareSection({ facts }: { facts: Facts }) {
   const footer = pool && (
     <small>
       {words.names}
-      {facility.reserveAssets !== "0" && words.reserve(moneyOf(facts, amountText)(facility.reserveAssets))}
+      {facility.reserveAssets !== "0" && words.reserve(createTokenFormatter(facts, amountText)(facility.reserveAssets))}
       {pool.lotCount > pool.largestLots.length && <a href="#/collateral">{words.all(pool.lotCount)}</a>}
     </small>
   );
@@ -68,7 +68,7 @@ function Lot({ facts, lot, lease, invoiceCount, paidCount, overdueCount }: { fac
     ({ lotId }) => lotId === lot.lotId,
   );
   const last = paymentCount === 0 ? null : { params: { address, paymentIndex: String(paymentCount - 1) } };
-  const sources = useAnswer("/v1/facilities/:address/payments/:paymentIndex/flow", last).data?.sources ?? [];
+  const sources = useApiQuery("/v1/facilities/:address/payments/:paymentIndex/flow", last).data?.sources ?? [];
   const rent = sources.reduce((sum, { kind, assets }) => sum + (kind === "Lot" ? Number(assets) : 0), 0);
   const rentBps = (10_000 * Number(sources.find(({ lotId }) => lotId === lot.lotId)?.assets ?? 0)) / rent;
   const marks = [
@@ -128,7 +128,7 @@ function Lot({ facts, lot, lease, invoiceCount, paidCount, overdueCount }: { fac
 
 export function rentText(facts: Facts, lease: Lease): string {
   const { pricing, rentSteps, settledCount } = lease;
-  const [words, money] = [hardwareWords[facts.language], moneyOf(facts, amountText)];
+  const [words, money] = [hardwareWords[facts.language], createTokenFormatter(facts, amountText)];
   if (pricing === "IndexLinked" || lease.asset !== facts.facility.asset)
     return dealWords[facts.language].pricing[pricing];
   if (pricing === "Metered") return words.metered(money(lease.gpuHourRateAssets));

@@ -1,5 +1,5 @@
 import { Text } from "@mantine/core";
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { Fold } from "../../../components/Fold.tsx";
 import { useEarlyExit } from "../../../components/LeaseTerm.tsx";
 import { useWords } from "../../../language.tsx";
@@ -14,7 +14,7 @@ const MAX_OPEN_LOT_COUNT = 16;
 export function ListingSection({ facts }: { facts: Facts }) {
   const { facility } = facts;
   const words = useWords(listingWords);
-  const pool = useAnswer("/v1/facilities/:address/pool", { params: { address: facility.address } }).data;
+  const pool = useApiQuery("/v1/facilities/:address/pool", { params: { address: facility.address } }).data;
   const exit = useEarlyExit(facility);
   if (facility.listedLotIds.length === 0) return null;
   const count = (pool?.listingWarningCount ?? 0) + (exit ? 1 : 0);

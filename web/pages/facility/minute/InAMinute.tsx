@@ -1,5 +1,5 @@
 import { List, Stack } from "@mantine/core";
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { useEarlyExit } from "../../../components/LeaseTerm.tsx";
 import { useDemo } from "../../../demo/useDemo.ts";
@@ -11,7 +11,7 @@ import { minuteWords } from "../../../parts/tranche/minuteWords.ts";
 export function InAMinute({ facts }: { facts: Facts }) {
   const words = useWords(minuteWords);
   const isLocal = useDemo() !== undefined;
-  const pool = useAnswer("/v1/facilities/:address/pool", { params: { address: facts.facility.address } }).data;
+  const pool = useApiQuery("/v1/facilities/:address/pool", { params: { address: facts.facility.address } }).data;
   const exit = useEarlyExit(facts.facility);
   return (
     <Stack gap="md">

@@ -1,12 +1,12 @@
 import { Text } from "@mantine/core";
 import type { FacilityClass } from "../../../../server/schemas/facilities.ts";
 import type { Stop } from "../../../../server/schemas/outcomes.ts";
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Loading } from "../../../components/States.tsx";
 import { percentText, timesText } from "../../../format.ts";
-import { moneyOf, type Facts } from "../../../parts/tranche/explained.ts";
+import { createTokenFormatter, type Facts } from "../../../parts/tranche/explained.ts";
 import { offerWords } from "./offerWords.ts";
 import { saleIn, type Scenario } from "./stack.ts";
 import { trancheName } from "../../../parts/tranche/trancheTexts.ts";
@@ -15,7 +15,7 @@ import { useTranche } from "../../../parts/tranche/useTranche.ts";
 /** Says what becomes of this facility's GPUs in a scenario. */
 export function useSaleText({ facility, language }: Facts, stops: readonly Stop[] = []) {
   const words = offerWords[language];
-  const pool = useAnswer("/v1/facilities/:address/pool", { params: { address: facility.address } }).data;
+  const pool = useApiQuery("/v1/facilities/:address/pool", { params: { address: facility.address } }).data;
   return (scenario: Scenario) => {
     if (pool === undefined) return undefined;
     const { kind, bps } = saleIn(scenario, facility, pool.optionCount);
@@ -37,7 +37,10 @@ export function Assumptions({ facts, of }: { facts: Facts; of: FacilityClass }) 
       <Figures perRow={2}>
         {Object.values(results).map(({ scenario, lossBps, multipleBps, yieldBps, unpaidAssets }) => {
           const back = multipleBps !== null && words.back(timesText(multipleBps, language));
-          const notes = [saleText(scenario), unpaidAssets > 0n ? words.unpaid(moneyOf(facts)(unpaidAssets)) : back];
+          const notes = [
+            saleText(scenario),
+            unpaidAssets > 0n ? words.unpaid(createTokenFormatter(facts)(unpaidAssets)) : back,
+          ];
           return (
             <Figure
               key={scenario}

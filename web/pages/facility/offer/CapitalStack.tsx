@@ -1,7 +1,7 @@
 import { VisuallyHidden } from "@mantine/core";
 import type { FacilityClass } from "../../../../server/schemas/facilities.ts";
 import { rateBpsOf } from "../../../../server/wording/debtTerms.ts";
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { Bar } from "../../../components/Bar.tsx";
 import { Glyph } from "../../../components/Glyph.tsx";
 import { Money } from "../../../components/Money.tsx";
@@ -31,7 +31,7 @@ export function CapitalStack(props: StackProps) {
   const { facility, language } = props.facts;
   const words = offerWords[language];
   const asked = { params: { address: facility.address } };
-  const { data, problem, retry, isLoading } = useAnswer("/v1/facilities/:address/outcomes", asked);
+  const { data, problem, retry, isLoading } = useApiQuery("/v1/facilities/:address/outcomes", asked);
   const saleText = useSaleText(props.facts, data?.stops);
   const isLive = !hasEnded(facility);
   const columns: Column[] = isLive ? ["Base", "Default", "Downturn"] : [];

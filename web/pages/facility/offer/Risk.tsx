@@ -1,7 +1,7 @@
 import { Stack } from "@mantine/core";
 import { earlyExitClause } from "../../../../server/wording/earlyExit.ts";
 import { gradeText } from "../../../../server/wording/ratingScale.ts";
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Fold } from "../../../components/Fold.tsx";
 import { Glyph } from "../../../components/Glyph.tsx";
@@ -20,7 +20,7 @@ export function Risk({ facts, of }: TrancheProps) {
   const { facility, language } = facts;
   const words = offerWords[language];
   const asked = { params: { address: facility.address } };
-  const { data: pool, problem, retry } = useAnswer("/v1/facilities/:address/pool", asked);
+  const { data: pool, problem, retry } = useApiQuery("/v1/facilities/:address/pool", asked);
   const { outcomes, results } = useTranche(facts, of);
   const format = useExitFormatter(facility.asset);
   if (pool === undefined) return problem ? <Problem problem={problem} onRetry={retry} /> : <Loading lineCount={1} />;

@@ -1,5 +1,5 @@
 import type { Facility } from "../../../../server/schemas/api.ts";
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { whyNotOffered } from "./stack.ts";
 
@@ -7,7 +7,7 @@ import { whyNotOffered } from "./stack.ts";
 export function useChosenTranche(facility: Facility, chosen: Facility["classes"][number] | undefined) {
   const { viewer } = useWallet();
   const asked = viewer ? { params: { address: viewer.address } } : null;
-  const positions = useAnswer("/v1/accounts/:address/portfolio", asked).data?.positions ?? [];
+  const positions = useApiQuery("/v1/accounts/:address/portfolio", asked).data?.positions ?? [];
   const held = new Map(positions.map((one) => [one.token, BigInt(one.shares) + BigInt(one.postedShares)]));
   const offered = facility.classes.filter((one) => whyNotOffered(facility, one) === undefined);
   const of = chosen ?? offered.find(({ token }) => held.get(token)) ?? offered[0] ?? facility.classes[0]!;

@@ -3,7 +3,7 @@ import { useState, type ReactNode } from "react";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import type { Prospectus } from "../../../../server/schemas/prospectus.ts";
 import { countryName } from "../../../../server/wording/countries.ts";
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Fact } from "../../../components/Fact.tsx";
 import { Money } from "../../../components/Money.tsx";
@@ -23,7 +23,7 @@ import { VendorTiesPart } from "./VendorTies.tsx";
 /** Warns subscribers if there is no prospectus. */
 export function MissingProspectus({ facility: { address } }: { facility: Facility }) {
   const words = useWords(prospectusWords);
-  const { data } = useAnswer("/v1/facilities/:address/prospectus", { params: { address } });
+  const { data } = useApiQuery("/v1/facilities/:address/prospectus", { params: { address } });
   if (data?.versions.length !== 0) return null;
   return (
     <Alert color="yellow" mb="sm" role="note" title={words.none}>
@@ -42,7 +42,7 @@ function isEnglish({ summary, risks }: Prospectus): boolean {
 export function useProspectusTitle({ address }: Facility): string {
   const { title } = useWords(prospectusWords);
   const { language } = useLanguage();
-  const newest = useAnswer("/v1/facilities/:address/prospectus", { params: { address } }).data?.versions[0];
+  const newest = useApiQuery("/v1/facilities/:address/prospectus", { params: { address } }).data?.versions[0];
   return newest !== undefined && isEnglish(newest.prospectus) ? markEnglish(title, language) : title;
 }
 
@@ -50,7 +50,7 @@ export function useProspectusTitle({ address }: Facility): string {
 export function ProspectusSection({ facility }: { facility: Facility }) {
   const words = useWords(prospectusWords);
   const { language } = useLanguage();
-  const answer = useAnswer("/v1/facilities/:address/prospectus", { params: { address: facility.address } });
+  const answer = useApiQuery("/v1/facilities/:address/prospectus", { params: { address: facility.address } });
   const title = useProspectusTitle(facility);
   const isSponsor = useWallet().account?.toLowerCase() === facility.sponsor.toLowerCase();
   const [chosen, choose] = useState<string>();

@@ -2,14 +2,14 @@ import { Alert, Text } from "@mantine/core";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import type { VendorTie } from "../../../../server/schemas/prospectus.ts";
 import { VENDOR_TIE_WORDS, vendorTieText } from "../../../../server/wording/papers/vendorTies.ts";
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { amountText, withSigns } from "../../../format.ts";
 import { useLanguage } from "../../../language.tsx";
 import { useSigns } from "../../../signs.tsx";
 
 /** The vendors' ties that the newest prospectus declares. Their notes are left to the prospectus itself. */
 export function VendorTies({ facility }: { facility: Facility }) {
-  const { data } = useAnswer("/v1/facilities/:address/prospectus", { params: { address: facility.address } });
+  const { data } = useApiQuery("/v1/facilities/:address/prospectus", { params: { address: facility.address } });
   const ties = data?.versions[0]?.prospectus.vendorTies?.map(({ note: _note, ...tie }) => tie);
   return <VendorTiesPart facility={facility} ties={ties} />;
 }

@@ -17,7 +17,7 @@ import { DAY_SEC, HOUR_SEC } from "../../../../server/protocol/seconds.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { textOfAmount } from "../../../amount.ts";
-import { ask } from "../../../api/api.tsx";
+import { fetchAnswer } from "../../../api/api.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { clearing } from "../../../components/clearing.ts";
 import { spanText } from "../../../format.ts";
@@ -160,7 +160,7 @@ function TakeBackForm({ series }: { series: Series }) {
   const noticedAt = nextAt + Math.ceil(service.noticeSec / HOUR_SEC) * HOUR_SEC;
   const start = useHour(Math.max(nextAt, Number(fromAt)), Number(endAt) - HOUR_SEC, noticedAt);
   const action = planned(RECLAIM.title, async (context) => {
-    const { items } = await ask("/v1/compute/series/:seriesId/hours", { params: { seriesId } });
+    const { items } = await fetchAnswer("/v1/compute/series/:seriesId/hours", { params: { seriesId } });
     const soldUnits = items.reduce((sum, hour) => sum + (Number(hour.hourAt) >= start.at ? hour.soldGpuCount : 0), 0);
     return await takeBackPlan(context, seriesFacts(series), BigInt(start.at), BigInt(soldUnits));
   });

@@ -7,7 +7,7 @@ import { INTERCONNECTS } from "../../../../server/protocol/compute/names.ts";
 import { WAD } from "../../../../server/protocol/units.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
-import { useAnswer, useWholeList } from "../../../api/api.tsx";
+import { useApiQuery, useWholeList } from "../../../api/api.tsx";
 import { useModules } from "../../../api/modules.ts";
 import { AmountField } from "../../../components/AmountField.tsx";
 import { Fold } from "../../../components/Fold.tsx";
@@ -31,7 +31,7 @@ export function OfferPart({ seller }: { seller: string }) {
   const { money } = useFormatter();
   const words = useWords(sellingWords);
   const lots = useWholeList("/v1/lots", "after", { query: { operator: seller, evidenceClass: 1, limit: 200 } });
-  const models = useAnswer("/v1/models", { query: { limit: 200 } });
+  const models = useApiQuery("/v1/models", { query: { limit: 200 } });
   const [lotId, setLotId] = useState<string>();
   const nameOf = (lot: LotDetail) =>
     words.lotName(lot.lotId, String(lot.gpuCount), lot.modelName) + (lot.leaseId === null ? "" : ` (${words.leased})`);

@@ -5,7 +5,7 @@ import { demand } from "../../../../server/protocol/refusal.ts";
 import { parseBoards, type Board } from "../../../../server/protocol/telemetry/boardNames.ts";
 import { identityAnchor } from "../../../../server/protocol/telemetry/identity.ts";
 import { timedFetch, TRANSFER_MS } from "../../../../server/protocol/timedFetch.ts";
-import { ask } from "../../../api/api.tsx";
+import { fetchAnswer } from "../../../api/api.tsx";
 import { handOver, identitiesOf, knownNodes } from "../register/enrolAction.ts";
 import { correctionWords } from "./correctionWords.ts";
 
@@ -52,7 +52,7 @@ async function boardsUnder(identityRoot: string): Promise<Board[] | undefined> {
 
 /** The newest root of a lot that had a board; undefined if no root that is known here had it. */
 async function rootBefore(lotId: string, name: string): Promise<string | undefined> {
-  const { places } = await ask("/v1/search/identity/:anchor", { params: { anchor: identityAnchor(name) } });
+  const { places } = await fetchAnswer("/v1/search/identity/:anchor", { params: { anchor: identityAnchor(name) } });
   const own = places.filter((place) => place.lotId === lotId);
   return own.toSorted((one, other) => Number(one.fromAt) - Number(other.fromAt)).at(-1)?.identityRoot;
 }

@@ -3,7 +3,7 @@ import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { Advance, Financing } from "../../../../server/schemas/operators.ts";
 import { PAYING_STATES } from "../../../../server/protocol/deal.ts";
 import { shownName } from "../../../../server/wording/givenNames.ts";
-import { useAnswer, useWholeList } from "../../../api/api.tsx";
+import { useApiQuery, useWholeList } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
@@ -31,7 +31,7 @@ const isInVain = ({ stage, obstacles }: Advance) =>
 export function LotFinancing({ lot, loans }: { lot: LotDetail; loans: readonly (string | null)[] }) {
   const words = useWords(financingWords);
   const { language } = useLanguage();
-  const financing = useAnswer("/v1/lots/:lotId/financing", { params: { lotId: lot.lotId } });
+  const financing = useApiQuery("/v1/lots/:lotId/financing", { params: { lotId: lot.lotId } });
   const facilities = useWholeList("/v1/facilities", "after", { query: { limit: 200 } }).data;
   const facilityAt = (address: string | null) => facilities?.find((one) => one.address === address);
   const moneyOf = (address: string | null) => {

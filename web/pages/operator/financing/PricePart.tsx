@@ -4,7 +4,7 @@ import { roundedColumns } from "../../../../server/wording/shownAmounts.ts";
 import type { Advance } from "../../../../server/schemas/operators.ts";
 import { RENT_USES, type Price } from "../../../../server/schemas/price.ts";
 import { PRICE_WORDS, priceAssumptions, priceWarnings } from "../../../../server/wording/priceWords.ts";
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
@@ -28,7 +28,7 @@ export function PricePart({ lotId, advance, money }: { lotId: string; advance: A
   const rent = useAmountInput(money.decimalCount);
   const [drawAssets] = useDebouncedValue(draw.units?.toString(), TYPING_MS);
   const [rentAssets] = useDebouncedValue(rent.units?.toString(), TYPING_MS);
-  const answer = useAnswer("/v1/lots/:lotId/financing/:address", {
+  const answer = useApiQuery("/v1/lots/:lotId/financing/:address", {
     params: { lotId, address: advance.facility },
     query: { drawAssets, rentAssets },
   });

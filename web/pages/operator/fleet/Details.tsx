@@ -2,7 +2,7 @@ import { Group, NativeSelect, Stack, TextInput } from "@mantine/core";
 import type { ReactNode } from "react";
 import type { FleetLot } from "../../../../server/schemas/fleet.ts";
 import { wholeIn } from "../../../../server/wording/typedAmount.ts";
-import { useAnswer, type ListAnswer } from "../../../api/api.tsx";
+import { useApiQuery, type ListAnswer } from "../../../api/api.tsx";
 import { Fold } from "../../../components/Fold.tsx";
 import { Opened } from "../../../components/Opened.tsx";
 import { gpuWords } from "../../../gpus/gpuWords.ts";
@@ -33,7 +33,7 @@ export function Details({ operator, lots, lotId, onChoose, askedCount }: Details
   const words = useWords(lotWords);
   const money = useMoney();
   const isOwn = useIsOwn();
-  const lot = useAnswer("/v1/lots/:lotId", { params: { lotId } }).data;
+  const lot = useApiQuery("/v1/lots/:lotId", { params: { lotId } }).data;
   const ofLot = (part: ReactNode) => (
     <Stack gap="md">
       <LotChoice lots={lots} lotId={lotId} onChoose={onChoose} />

@@ -7,7 +7,7 @@ import { efficiencyNote } from "../../../../server/wording/efficiency.ts";
 import { feedExample } from "../../../../server/wording/feedExample.ts";
 import { shownName } from "../../../../server/wording/givenNames.ts";
 import { percentExactText } from "../../../../server/wording/ratios.ts";
-import { useAnswer, type ListAnswer } from "../../../api/api.tsx";
+import { useApiQuery, type ListAnswer } from "../../../api/api.tsx";
 import { useCoins } from "../../../api/coins.ts";
 import { Amount } from "../../../components/Amount.tsx";
 import { Glyph } from "../../../components/Glyph.tsx";
@@ -43,7 +43,7 @@ export function LotsTable({ lots, asset, onOpen }: LotsTableProps) {
   const vital = useWords(vitalWords);
   const { more } = useWords(partsWords);
   const { coinOf, facilities = [] } = useCoins();
-  const feed = useAnswer("/v1/deployment").data?.addresses.lotFeed;
+  const feed = useApiQuery("/v1/deployment").data?.addresses.lotFeed;
   const rows = lots.data ?? [];
   const titles = [words.rent(coinOf(asset).unit), vital.uptime, vital.shortEfficiency];
   return (

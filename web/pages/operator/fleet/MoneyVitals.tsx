@@ -7,7 +7,7 @@ import type { CalendarDate } from "../../../../server/schemas/facilities.ts";
 import type { Fleet, FleetRent } from "../../../../server/schemas/fleet.ts";
 import { shownName } from "../../../../server/wording/givenNames.ts";
 import { roundedParts } from "../../../../server/wording/shownAmounts.ts";
-import { API_KEY, ask } from "../../../api/api.tsx";
+import { API_KEY, fetchAnswer } from "../../../api/api.tsx";
 import { useCoins } from "../../../api/coins.ts";
 import { Amount } from "../../../components/Amount.tsx";
 import { Glyph } from "../../../components/Glyph.tsx";
@@ -37,7 +37,7 @@ export function MoneyVitals({ fleet, isOwn }: MoneyProps) {
   const answers = useQueries({
     queries: asked.map(({ address }) => ({
       queryKey: [API_KEY, "calendar", address],
-      queryFn: () => ask("/v1/facilities/:address/calendar", { params: { address } }),
+      queryFn: () => fetchAnswer("/v1/facilities/:address/calendar", { params: { address } }),
     })),
   });
   const calendars = new Map(asked.map(({ address }, place) => [address, answers[place]!.data?.items]));

@@ -16,7 +16,7 @@ import {
 } from "../../../../server/wording/draftFields.ts";
 import { NO_LIVE_INDEX } from "../../../../server/wording/indexWords.ts";
 import { browserLocale } from "../../../amount.ts";
-import { API_KEY, tell, useAnswer } from "../../../api/api.tsx";
+import { API_KEY, sendApiRequest, useApiQuery } from "../../../api/api.tsx";
 import { useCoins } from "../../../api/coins.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
@@ -50,7 +50,7 @@ export function DraftForm({ lots, dollar, onDone }: DraftFormProps) {
   const { currencies = [], facilities, coinOf } = useCoins();
   const [chosenAsset, chooseAsset] = useState(dollar.asset);
   const demo = useDemo();
-  const summary = useAnswer("/v1/summary").data;
+  const summary = useApiQuery("/v1/summary").data;
   const nowAt = BigInt(summary?.chainTimeAt ?? 0);
   const [entered, setEntered] = useState<Partial<DraftFields>>({});
   const startDay = summary === undefined ? "" : dateValue(Number(nowAt) + DAY_SEC);
@@ -64,7 +64,7 @@ export function DraftForm({ lots, dollar, onDone }: DraftFormProps) {
   const [isSending, setSending] = useState(false);
 
   const lot = lots.find(({ lotId }) => lotId === fields.lotId);
-  const models = useAnswer("/v1/models", fields.pricing === "IndexLinked" ? { query: { limit: 200 } } : null).data;
+  const models = useApiQuery("/v1/models", fields.pricing === "IndexLinked" ? { query: { limit: 200 } } : null).data;
   const model = models?.items.find(({ modelId }) => modelId === lot?.modelId);
   const payee = lot === undefined ? "" : (lot.lienHolder ?? lot.operator);
   // A facility takes rent only in its own token.
@@ -123,7 +123,7 @@ export function DraftForm({ lots, dollar, onDone }: DraftFormProps) {
     if (terms === undefined || refused.length > 0) return;
     setSending(true);
     try {
-      await tell("POST", "/v1/lease-drafts", { terms });
+      await sendApiRequest("POST", "/v1/lease-drafts", { terms });
       await client.invalidateQueries({ queryKey: [API_KEY] });
       onDone();
     } catch (error) {

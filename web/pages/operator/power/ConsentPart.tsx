@@ -5,7 +5,7 @@ import { typedCount } from "../../../../server/wording/typedAmount.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import type { Answers } from "../../../api/answers.ts";
-import { useAnswer, useWholeList } from "../../../api/api.tsx";
+import { useApiQuery, useWholeList } from "../../../api/api.tsx";
 import { clearing } from "../../../components/clearing.ts";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -26,7 +26,7 @@ export function ConsentPart({ account }: { account: string }) {
     useWholeList("/v1/lots", "after", { query: { operator: account, isCounted: "true", limit: 200 } }).data ?? [];
   const isTaken = (id: string) => taken.some(({ leaseId }) => leaseId === id);
   const given = lots.flatMap(({ lotId, leaseId }) => (leaseId === null || isTaken(leaseId) ? [] : { lotId, leaseId }));
-  const allowances = useAnswer("/v1/power/allowances", { query: { limit: 200 } }).data;
+  const allowances = useApiQuery("/v1/power/allowances", { query: { limit: 200 } }).data;
   if (taken.length + given.length === 0) return null;
   return (
     <Section title={words.consent} lead={words.consentLead}>
@@ -52,7 +52,7 @@ export function ConsentPart({ account }: { account: string }) {
 /** A lease is asked for by itself only if the first page of all allowances may have left it out. */
 function Allowed({ leaseId, newest }: { leaseId: string; newest: Answers["/v1/power/allowances"] | undefined }) {
   const isCut = newest !== undefined && newest.next !== null;
-  const own = useAnswer("/v1/power/allowances", isCut ? { query: { lease: leaseId } } : null).data;
+  const own = useApiQuery("/v1/power/allowances", isCut ? { query: { lease: leaseId } } : null).data;
   const items = (isCut ? own : newest)?.items;
   return items === undefined ? "…" : (items.find((one) => one.leaseId === leaseId)?.hourCount ?? 0);
 }

@@ -1,4 +1,4 @@
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { IfOpen } from "../../../components/IfOpen.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Answered, Empty, Loading } from "../../../components/States.tsx";
@@ -19,8 +19,8 @@ export default function PowerPage() {
   const { account } = useWallet();
   const { isMine, operator, choose } = useWhose();
   const money = useMoney();
-  const deployment = useAnswer("/v1/deployment");
-  const sites = useAnswer("/v1/sites", account === undefined ? null : { query: { operator: account, limit: 200 } });
+  const deployment = useApiQuery("/v1/deployment");
+  const sites = useApiQuery("/v1/sites", account === undefined ? null : { query: { operator: account, limit: 200 } });
   const ownSiteIds = sites.data?.items.map(({ siteId }) => siteId) ?? [];
   return (
     <>

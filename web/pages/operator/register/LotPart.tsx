@@ -1,7 +1,7 @@
 import { Alert, Select, SimpleGrid, TextInput, type InputWrapperProps } from "@mantine/core";
 import { isOtherModel } from "../../../../server/protocol/hardware/modelNames.ts";
 import type { Model } from "../../../../server/schemas/registry.ts";
-import { useAnswer, type ListAnswer } from "../../../api/api.tsx";
+import { useApiQuery, type ListAnswer } from "../../../api/api.tsx";
 import { AmountField, type AmountInput } from "../../../components/AmountField.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
@@ -21,7 +21,7 @@ export interface LotFields {
  * visitor's clock nor by the chain's.
  */
 export function useDayOf(): (day: string) => bigint | undefined {
-  const chainMs = 1000 * Number(useAnswer("/v1/summary").data?.chainTimeAt ?? 0);
+  const chainMs = 1000 * Number(useApiQuery("/v1/summary").data?.chainTimeAt ?? 0);
   return (day) => {
     const timeMs = Date.parse(`${day}T00:00:00Z`);
     const isDay = /^\d{4}-\d{2}-\d{2}$/.test(day) && timeMs > 0 && timeMs <= Math.max(chainMs, Date.now());

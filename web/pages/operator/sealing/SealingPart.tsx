@@ -3,7 +3,7 @@ import { useState } from "react";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import { keyFileText } from "../../../../server/protocol/sealed/keyFile.ts";
 import { newSecret, type ViewingKeys } from "../../../../server/protocol/sealed/keys.ts";
-import { useAnswer, useWholeList } from "../../../api/api.tsx";
+import { useApiQuery, useWholeList } from "../../../api/api.tsx";
 import { Hint } from "../../../components/Hint.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered } from "../../../components/States.tsx";
@@ -19,7 +19,7 @@ export function SealingPart({ lot }: { lot: LotDetail }) {
   const words = useWords(sealingWords);
   const { lotId } = lot;
   const [keys, setKeys] = useState<ViewingKeys>();
-  const sealing = useAnswer("/v1/sealing").data;
+  const sealing = useApiQuery("/v1/sealing").data;
   const nodes = useWholeList("/v1/nodes", "after", { query: { lotId, limit: 200 } });
   const make = () => {
     const secret = newSecret(BigInt(lotId));

@@ -6,7 +6,7 @@ import { Refusal } from "../../../../server/protocol/refusal.ts";
 import { keyFileText, MAX_KEY_FILE_BYTES } from "../../../../server/protocol/sealed/keyFile.ts";
 import { monthOf, type ViewingKeys } from "../../../../server/protocol/sealed/keys.ts";
 import { narrowKeys, type Grant } from "../../../../server/protocol/sealed/narrow.ts";
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { Hint } from "../../../components/Hint.tsx";
 import { Fault } from "../../../components/Warning.tsx";
 import { countText } from "../../../format.ts";
@@ -33,7 +33,7 @@ export function ShareForm({ lotId, nodes, keys }: ShareFormProps) {
   const words = useWords(sealingWords);
   const { language } = useLanguage();
   const hostnames = useHostnames(nodes);
-  const lastEpoch = useAnswer("/v1/summary").data?.lastEpoch;
+  const lastEpoch = useApiQuery("/v1/summary").data?.lastEpoch;
   const [recipient, setRecipient] = useState<(typeof RECIPIENTS)[number]>("auditor");
   const [chosenIds, setChosenIds] = useState<string[]>([]);
   const [typed, setTyped] = useState<{ first?: string; last?: string }>({});

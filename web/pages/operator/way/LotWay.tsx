@@ -5,7 +5,7 @@ import { Link } from "wouter";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { Bond, NodeRecord } from "../../../../server/schemas/registry.ts";
 import { isUnknown } from "../../../../server/schemas/unknownNode.ts";
-import { askFile, useAnswer, useList, useWholeList } from "../../../api/api.tsx";
+import { askFile, useApiQuery, useList, useWholeList } from "../../../api/api.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -34,7 +34,7 @@ const NAMED_COUNT = 10;
 export function LotWay({ lotId }: { lotId: string }) {
   const words = useWords(wayWords);
   const { language } = useLanguage();
-  const lot = useAnswer("/v1/lots/:lotId", { params: { lotId } });
+  const lot = useApiQuery("/v1/lots/:lotId", { params: { lotId } });
   const bonds = useList("/v1/bonds", "after", { query: { lotId, kind: "lot" } });
   const nodes = useWholeList("/v1/nodes", "after", { query: { lotId, limit: NODES_PER_PAGE } });
   const hosts = nodes.data?.filter(({ isRevoked }) => !isRevoked) ?? [];

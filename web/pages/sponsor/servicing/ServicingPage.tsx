@@ -3,7 +3,7 @@ import { useState } from "react";
 import { Link, useParams } from "wouter";
 import { rulesOf } from "../../../../server/model/deal/application.ts";
 import { shownName } from "../../../../server/wording/givenNames.ts";
-import { useAnswer, useWholeList } from "../../../api/api.tsx";
+import { useApiQuery, useWholeList } from "../../../api/api.tsx";
 import { FileChooser } from "../../../components/FileChooser.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -22,7 +22,7 @@ export default function ServicingPage() {
   const words = useWords(sponsorWords);
   const { language } = useLanguage();
   const { address = "" } = useParams();
-  const answer = useAnswer("/v1/facilities/:address", { params: { address } });
+  const answer = useApiQuery("/v1/facilities/:address", { params: { address } });
   return (
     <>
       <PageHead
@@ -51,7 +51,7 @@ function CreditReport({ address }: { address: string }) {
   const words = useWords(sponsorWords);
   const applications = useWholeList("/v1/applications", "before", useOwnViewer() ? {} : null).data;
   const { applicationId } = applications?.find(({ facility }) => facility === address) ?? {};
-  const applied = useAnswer("/v1/applications/:applicationId", applicationId ? { params: { applicationId } } : null);
+  const applied = useApiQuery("/v1/applications/:applicationId", applicationId ? { params: { applicationId } } : null);
   const [loaded, setLoaded] = useState<string>();
   const { attempt, failure } = useAttempt();
   if (applied.data !== undefined) return <SimulationPart text={applied.data.deal} rules={rulesOf(applied.data)} />;

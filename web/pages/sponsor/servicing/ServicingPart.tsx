@@ -5,7 +5,7 @@ import { PAYING_STATES } from "../../../../server/protocol/deal.ts";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { StateBadge } from "../../../components/Badges.tsx";
 import { DataTable, type Column } from "../../../components/DataTable.tsx";
@@ -41,7 +41,7 @@ export function ServicingPart({ facility }: { facility: Facility }) {
     return { account: context.account, hasEquity: shares > 0n && shares === BigInt(totalShares) };
   });
   const party = borrower !== null && borrower.toLowerCase() === account?.toLowerCase() ? borrower : sponsor;
-  const answer = useAnswer("/v1/facilities/:address/servicing", { params: { address } });
+  const answer = useApiQuery("/v1/facilities/:address/servicing", { params: { address } });
   return (
     <InMoney of={{ decimalCount: facility.assetDecimalCount, unit: facility.assetSymbol }}>
       <Standing facility={facility} nowAt={answer.data?.asOfAt} />

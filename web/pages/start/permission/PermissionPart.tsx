@@ -3,7 +3,7 @@ import type { CredentialRequest, GateFacts, Permission } from "../../../../serve
 import { eligibilityOf } from "../../../../server/wording/papers/eligibility.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
-import { useAnswer } from "../../../api/api.tsx";
+import { useApiQuery } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Hint } from "../../../components/Hint.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -21,8 +21,8 @@ export function PermissionPart() {
   const words = useWords(permissionWords);
   const { language } = useLanguage();
   const { account } = useWallet();
-  const gate = useAnswer("/v1/gate");
-  const permission = useAnswer(
+  const gate = useApiQuery("/v1/gate");
+  const permission = useApiQuery(
     "/v1/accounts/:address/permission",
     account === undefined ? null : { params: { address: account } },
   );

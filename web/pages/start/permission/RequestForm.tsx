@@ -2,7 +2,7 @@ import { Button, Group, NativeSelect, SimpleGrid, Stack, TextInput } from "@mant
 import { useInputState } from "@mantine/hooks";
 import { useState } from "react";
 import { MAX_NOTE_LENGTH, type GateFacts } from "../../../../server/schemas/credentials.ts";
-import { ApiProblem, tell } from "../../../api/api.tsx";
+import { ApiProblem, sendApiRequest } from "../../../api/api.tsx";
 import { WalletFailure } from "../../../components/WalletFailure.tsx";
 import { useWords } from "../../../language.tsx";
 import { useAttempt } from "../../../action/useAttempt.ts";
@@ -22,7 +22,7 @@ export function RequestForm({ gate }: { gate: GateFacts }) {
     <form
       onSubmit={(event) => {
         event.preventDefault();
-        attempt("request", () => tell("POST", "/v1/credential-requests", { ...facts, provider, contact }));
+        attempt("request", () => sendApiRequest("POST", "/v1/credential-requests", { ...facts, provider, contact }));
       }}
     >
       <Stack gap="sm" pt="xs">
