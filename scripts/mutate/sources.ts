@@ -62,8 +62,7 @@ export async function mutateSources(run: SourceRun): Promise<boolean> {
 function testsAt(root: string, paths: string[]): TestFile[] {
   const files = paths.flatMap((given) => {
     const path = relative(root, resolve(root, given));
-    const found = globSync(path.endsWith(".ts") ? path : `${path}/**/*.test.ts`, { cwd: root })
-      .sort();
+    const found = globSync(path.endsWith(".ts") ? path : `${path}/**/*.test.ts`, { cwd: root }).sort();
     if (found.length === 0 || !path.startsWith("test"))
       throw new Error(`There is no test at ${given}. Name a file or a folder in test.`);
     return found;

@@ -160,7 +160,9 @@ describe("mutate", () => {
     put("test/mutation/accepted.json", "[]");
     put("test/contracts/till/most.test.ts", DEPENDENT_TESTS);
     const { said, survivors } = await mutate();
-    expect(said).to.contain("judges nothing: test/contracts/till/most.test.ts: Till takes 1,000: Cannot read properties");
+    expect(said).to.contain(
+      "judges nothing: test/contracts/till/most.test.ts: Till takes 1,000: Cannot read properties",
+    );
     expect(survivors.map(({ change }) => change)).to.have.members([BOUNDARY, CONSTANT]);
   });
 

@@ -2,15 +2,7 @@ import { expect } from "chai";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import { domainOf, STEPPED_TYPES, type Terms } from "../leasesStage.ts";
 import { at, DAY } from "../facilityWorld.ts";
-import {
-  COST_1,
-  LOT_1,
-  LOT_2,
-  RENT,
-  enforcementWorld,
-  signTerms,
-  type EnforcementWorld,
-} from "../enforcementWorld.ts";
+import { COST_1, LOT_1, LOT_2, RENT, enforcementWorld, signTerms, type EnforcementWorld } from "../enforcementWorld.ts";
 import { setUpOnce } from "../setUpOnce.ts";
 
 // A facility's rules for lettings bind its sponsor. The sponsor can neither let a pledged lot on terms that break them,

@@ -10,17 +10,7 @@ import {
 import type { LeaseTermsJson } from "../../../server/protocol/leasing/drafts.ts";
 import { domainOf as signedDomainOf } from "../../../server/protocol/typed.ts";
 import type { Terms } from "../leasesStage.ts";
-import {
-  at,
-  BASE,
-  ENDS,
-  ethers,
-  FULL_CLAUSES,
-  LINKED_CLAUSES,
-  LOT_ID,
-  networkHelpers,
-  stage,
-} from "../leasesStage.ts";
+import { at, BASE, ENDS, ethers, FULL_CLAUSES, LINKED_CLAUSES, LOT_ID, networkHelpers, stage } from "../leasesStage.ts";
 
 const DAY = 86_400n;
 const DUE = 10n * DAY;

@@ -1,13 +1,7 @@
 import { expect } from "chai";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
-import {
-  COST_1,
-  LOT_1,
-  enforcementWorld,
-  openLease,
-  type EnforcementWorld,
-} from "../../contracts/enforcementWorld.ts";
+import { COST_1, LOT_1, enforcementWorld, openLease, type EnforcementWorld } from "../../contracts/enforcementWorld.ts";
 import { at, DAY } from "../../contracts/facilityWorld.ts";
 import type { Terms } from "../../contracts/leasesStage.ts";
 

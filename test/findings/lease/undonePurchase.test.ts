@@ -1,14 +1,6 @@
 import { expect } from "chai";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
-import {
-  COST_1,
-  COST_2,
-  enforcementWorld,
-  LOT_1,
-  LOT_2,
-  openLease,
-  settle,
-} from "../../contracts/enforcementWorld.ts";
+import { COST_1, COST_2, enforcementWorld, LOT_1, LOT_2, openLease, settle } from "../../contracts/enforcementWorld.ts";
 import { DAY } from "../../contracts/facilityWorld.ts";
 
 // If a lease was signed with the operator and taken over by the facility later, a purchase price waits for the
