@@ -8,7 +8,7 @@ import { SOLIDITY_TESTS, setOf, testFiles } from "./sets.ts";
 // CI leaves out the part `contracts` only while the contracts and its tests are those on which it has last passed.
 
 const ROOT = join(import.meta.dirname, "../..");
-export const PASSED_FILE = "test/contracts-passed.txt";
+export const PASSED_FILE = "test/contractsPassed.txt";
 
 export const listFrozenPart = () => [SOLIDITY_TESTS, ...testFiles().filter((file) => setOf(file) === "contracts")];
 

@@ -1,7 +1,7 @@
 import { monthOf } from "../../../../server/protocol/calendar.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../../server/protocol/seconds.ts";
 import type { LotRecord, RecordRow } from "../../../../server/schemas/record.ts";
-import { numberText } from "../../../format.ts";
+import { numberText, type Spoken } from "../../../format.ts";
 
 // The figures that the service record's page derives from the API's. One that nobody knows is null, never 0.
 
@@ -12,23 +12,23 @@ export type Outage = NonNullable<NonNullable<Figures["service"]>["longestOutage"
 const TENTH_SEC = HOUR_SEC / 10;
 
 /** Time in service in hours, rounded down to a tenth. With the downtime, it adds up to the hours that were owed. */
-export function formatService(sec: Sec, language: string): string {
+export function formatService(sec: Sec, language: Spoken): string {
   return numberText(Math.floor(Number(sec) / TENTH_SEC) / 10, language, 1);
 }
 
 /** Downtime in hours, rounded up to a tenth, so that any downtime shows. */
-export function formatDown(sec: Sec, language: string): string {
+export function formatDown(sec: Sec, language: Spoken): string {
   return numberText(Math.ceil(Number(sec) / TENTH_SEC) / 10, language, 1);
 }
 
 /** The same for a sentence or a small cell: whole hours have no decimal, and from 100 on it is rounded up to them. */
-export function formatDownBriefly(sec: Sec, language: string): string {
+export function formatDownBriefly(sec: Sec, language: Spoken): string {
   const text = formatDown(sec, language).replace(/\.0$/, "");
   return Number(sec) < 100 * HOUR_SEC ? text : numberText(Math.ceil(Number(sec) / HOUR_SEC), language, 0);
 }
 
 /** The nearest whole hours. */
-export function formatHours(sec: Sec, language: string): string {
+export function formatHours(sec: Sec, language: Spoken): string {
   return numberText(Number(sec) / HOUR_SEC, language, 0);
 }
 
