@@ -20,7 +20,6 @@ describe("Bonds", () => {
     await expect(call)
       .to.be.revertedWithCustomError(w.bonds, error)
       .withArgs(...facts);
-  const nextAt = async () => BigInt(await networkHelpers.time.latest()) + 1n;
 
   describe("a deployment", () => {
     const deploy = (changed: object) => new Bonds__factory(w.admin).deploy(w.manager, { ...w.settings, ...changed });
@@ -99,7 +98,9 @@ describe("Bonds", () => {
     beforeEach(() => operator().post(w.lotBond, 1000n));
 
     it("pays the requested amount after its wait, to the second, to the receiver that the owner names", async () => {
-      const unbondsAt = (await nextAt()) + UNBONDING_SEC;
+      const at = BigInt(await networkHelpers.time.latest()) + 1n;
+      await networkHelpers.time.setNextBlockTimestamp(at);
+      const unbondsAt = at + UNBONDING_SEC;
       await expect(operator().startUnbonding(w.lotBond, 400n))
         .to.emit(w.bonds, "UnbondingStarted")
         .withArgs(w.lotBond, w.operator.address, 400n, unbondsAt);

@@ -121,6 +121,7 @@ describe("Disputes", () => {
 
   it("takes the disputer's bond, and emits the opponent, the subject and the deadline", async () => {
     const at = BigInt(await networkHelpers.time.latest()) + 1n;
+    await networkHelpers.time.setNextBlockTimestamp(at);
     await expect(dispute())
       .to.emit(world.disputes, "Disputed")
       .withArgs(1, 1, world.epoch, world.stranger, world.operator, hashOf("evidence"), at + ANSWER_SEC);
@@ -168,6 +169,7 @@ describe("Disputes", () => {
     const buyersBond = await bonds.lotBondId(1);
     await bonds.connect(admin).post(buyersBond, LOT_BOND);
     const at = BigInt(await networkHelpers.time.latest()) + 1n;
+    await networkHelpers.time.setNextBlockTimestamp(at);
     await expect(dispute())
       .to.emit(disputes, "Disputed")
       .withArgs(1, 1, epoch, stranger, operator, hashOf("evidence"), at + ANSWER_SEC);

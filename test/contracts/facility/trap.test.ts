@@ -180,11 +180,13 @@ describe("Facility: debt service cover", () => {
     it("emits what it counted", async () => {
       await w.toDate(0);
       await w.payRent(AT_TRAP - 1n);
+      const at = (await w.networkHelpers.time.latest()) + 1;
+      await w.networkHelpers.time.setNextBlockTimestamp(at);
       await expect(w.facility.distribute())
         .to.emit(w.facility, "CoverTested")
         .withArgs(0, AT_TRAP - 1n - FEE_ASSETS, SERVICE)
         .and.to.emit(w.facility, "BreachOpened")
-        .withArgs(DSCR, 0, (await w.networkHelpers.time.latest()) + 1)
+        .withArgs(DSCR, 0, at)
         .and.to.emit(w.facility, "StateChanged")
         .withArgs(PERFORMING, CASH_TRAP);
     });

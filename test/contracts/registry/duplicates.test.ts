@@ -98,6 +98,7 @@ describe("Registry: duplicates", () => {
       await registry.attest(1, 2, FAR_AT, ZeroHash);
       expect(await registry.proveDuplicate.staticCall(first(), second(), world.prover)).to.equal(2);
       const voidedAt = BigInt(await networkHelpers.time.latest()) + 1n;
+      await networkHelpers.time.setNextBlockTimestamp(voidedAt);
       await registry.revokeAttestation(1, 2);
       await networkHelpers.time.increaseTo(voidedAt + 7n * DAY_SEC - 1n);
       expect(await registry.proveDuplicate.staticCall(first(), second(), world.prover)).to.equal(2);
