@@ -38,7 +38,7 @@ describe("portal: the sample of a payout's hours", () => {
       wouter: { useSearchParams: () => [new URLSearchParams(search)] },
       "/api.tsx": {
         ApiProblem,
-        ask: (...asked: Parameters<typeof answerOf>) => Promise.resolve().then(() => answerOf(...asked)),
+        fetchAnswer: (...asked: Parameters<typeof answerOf>) => Promise.resolve().then(() => answerOf(...asked)),
         askFile: undefined,
       },
       "/sampleCheck.ts": {

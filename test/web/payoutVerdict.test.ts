@@ -54,7 +54,7 @@ describe("portal: what the page of a payout calls checked", () => {
     const replaced = replaceModules({
       "@mantine/core": { Select: nothing, Button: nothing },
       wouter: { Link: nothing, useSearchParams: () => [new URLSearchParams(given.search)] },
-      "/api.tsx": { ask: () => ({}), useWholeList: () => ({ data: [given.facility] }) },
+      "/api.tsx": { fetchAnswer: () => ({}), useWholeList: () => ({ data: [given.facility] }) },
       "/language.tsx": { useLanguage: () => ({ language: "en" }), useWords: () => payoutWords.en },
       "/computed.ts": {
         useSettled([name]: string[], load: typeof loadEarnings) {

@@ -58,6 +58,12 @@ describe("portal: the stages of an action's dialog", () => {
           steps.map(({ label }) => (label === "Approve" ? "allowance" : undefined)),
         leftOverOf: (_: object, given: unknown[]) => Promise.resolve(given.find(Boolean)),
       },
+      "/ownContracts.ts": {
+        demandOwnContracts: (_: object, calls: { to: string }[]) =>
+          calls.some(({ to }) => to === at("stranger"))
+            ? Promise.reject(new FailedAction("Not_Own", {}))
+            : Promise.resolve(),
+      },
       "/run.ts": {
         goOn(run: Run, running: Running) {
           scene.running = running;
@@ -118,6 +124,18 @@ describe("portal: the stages of an action's dialog", () => {
     const confirmed = () => now().confirm(now().stage.of).then(shown);
     return { now, leave, shown, confirmed, previewed: () => now().preview().then(shown) };
   }
+
+  it("refuses a plan that calls a stranger's contract, also from a batch, unless it undoes something", async () => {
+    const call = { label: "Pay", to: at("stranger"), data: "0x00" };
+    const plans = [
+      { steps: [call] },
+      { steps: [{ label: "Sign", inBatch: call }] },
+      { steps: [call], isUndoing: true },
+    ];
+    const stages = [];
+    for (const plan of plans) stages.push((await opened({ plan })).shown());
+    expect(stages).to.deep.equal(["refused Not_Own", "refused Not_Own", "planned"]);
+  });
 
   it("sends nothing before the confirmation, is running at once, and ends once", async () => {
     const { shown, confirmed } = await opened();
