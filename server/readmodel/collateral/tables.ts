@@ -130,7 +130,6 @@ export function valuesTable(held: readonly Holding[], isWithheld: boolean): Pape
   const rows = rowsOf(
     held.map(({ lotId, host, modelName, gpuCount, commissionedAt, ageDayCount, cents }) => [
       idCell(lotId),
-      // The registry takes any number as a date.
       { dayAt: commissionedAt },
       decimal(Number(ageDayCount) / 30, 2),
       ...[cents.cost, cents.depreciation].map((assets) => ({ assets })),
