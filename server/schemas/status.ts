@@ -51,7 +51,7 @@ export const OracleStatusSchema = Type.Object(
 /** Why a keeper cannot do its work. */
 export const KEEPER_OBSTACLES = {
   starting: "it has not finished its first turn, or still searches the chain's events",
-  failing: "its last turn failed",
+  failing: "its last turn or its search of the chain's events failed",
   stuck: "it has not finished a turn for half an hour",
   nodeBehind: "its node's newest block is over half an hour old",
   gas: "its gas key cannot pay for another hour",

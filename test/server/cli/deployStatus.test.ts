@@ -88,7 +88,7 @@ describe("rackbond deploy status", () => {
       (await check()).failed,
       /Firm A has another methodology .* than Firm B, Firm C and Firm D.*copies the platform's methodology\.json/,
       /the clock of Firm D is 10 minutes ahead\. Its firm runs an NTP client/,
-      /^fail Keeper the keeper runs, but its last turn failed\. .*reads its log/,
+      /^fail Keeper the keeper runs, but its last turn or its search of the chain's events failed\. .*reads its log/,
     );
   });
 
