@@ -17,7 +17,8 @@ export function investCommand(): Command {
   addOrders(command);
   addActions(command, INVEST);
   addAction(command, INVEST, mint);
-  // The portal only adds the lenders' loss to the preview, so a wrong RACKBOND_API must not stop a deposit.
-  command.commands.find((verb) => verb.name() === "supply")!.hook("preAction", usingDefaultApiIf(hasUsableApi));
+  // The portal only adds an estimate to these previews, so a wrong RACKBOND_API must not stop the verbs.
+  for (const name of ["supply", "redeem"])
+    command.commands.find((verb) => verb.name() === name)!.hook("preAction", usingDefaultApiIf(hasUsableApi));
   return command;
 }
