@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 
 import { printable } from "../protocol/printable.ts";
 import { BEHIND_HEADER, MIN_BLOCK_HEADER, untilRead } from "../protocol/serverLag.ts";
+import { isSignInMessage } from "../protocol/signIn.ts";
 import { codeOf, Failure } from "./failure.ts";
 import { sendOutbound, outboundUrl, type Outbound, type OutboundAnswer } from "./outbound.ts";
 import { askPatiently, isRefusedAsBehind } from "./retryAfter.ts";
@@ -160,10 +161,7 @@ export function apiAt(address: string, limits = LIMITS, what = "--api", cookie?:
       const waiting = Number(kept.challenge?.expiresAt) * 1000 > Date.now() ? kept.challenge : undefined;
       const { challenge, secret } = waiting === undefined ? await newChallenge(asked) : { ...kept, challenge: waiting };
       const { message } = challenge;
-      // Check the message first. Otherwise a server could have the key sign anything, such as a sign-in to another
-      // server.
-      const firstLines = `${base.host} wants you to sign in with your Ethereum account:\n${account}\n`;
-      if (!message.replace(/^https?:\/\//, "").startsWith(firstLines))
+      if (!isSignInMessage(message, base.host, account))
         throw new Failure(
           "Api_OtherChallenge",
           `${base.host} asks to sign in under another name; give ${what} the portal's public address`,

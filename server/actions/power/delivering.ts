@@ -1,6 +1,6 @@
 import { isOlder } from "../../older/marks.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
-import type { PowerEvent } from "../../schemas/power.ts";
+import { PROGRAMME_KINDS, type PowerEvent } from "../../schemas/power.ts";
 import { filingAt } from "../../protocol/filingAt.ts";
 import { earnedAssets, mostOfferedWh } from "../../protocol/power/amounts.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
@@ -37,7 +37,9 @@ function membership(isJoined: boolean) {
       ? "join a programme that is offered to your site"
       : "leave a programme; what is committed is still settled",
     fields: { programme: PROGRAMME },
-    async plan(context, { programme: { programmeId, name, siteId, payer, kind, mwhCapAssets } }) {
+    async plan(context, { programme: { programmeId, name, mwhCapAssets } }) {
+      const { terms, payer } = await powerOf(context).programmeOf(programmeId);
+      const [siteId, kind] = [String(terms.siteId), PROGRAMME_KINDS[Number(terms.kind)]!];
       const [before, after] = isJoined ? [NOT_JOINED, JOINED] : [JOINED, NOT_JOINED];
       return {
         steps: [await stepOf(title, powerOf(context)[isJoined ? "join" : "quit"].populateTransaction(programmeId))],
@@ -99,10 +101,14 @@ export const COMMIT = defineAction({
       "most energy for which the lot is paid, over all hours",
     ),
   },
-  async plan(context, { event, lot: lotId, kwh: askedWh }): Promise<Plan> {
+  async plan(context, { event: given, lot: lotId, kwh: askedWh }): Promise<Plan> {
     const power = powerOf(context);
-    const { eventId, kind, fromAt, untilAt, mwhPriceAssets } = event;
-    const { openWh } = await power.eventOf(eventId);
+    // A page has the event from the API, so its terms are read again.
+    const { terms, openWh } = await power.eventOf(given.eventId);
+    const kind = PROGRAMME_KINDS[Number((await power.programmeOf(terms.programmeId)).terms.kind)]!;
+    const [fromAt, untilAt, mwhPriceAssets] = [String(terms.fromAt), String(terms.untilAt), String(terms.assetsPerMWh)];
+    const event = { ...given, kind, fromAt, untilAt, mwhPriceAssets };
+    const { eventId } = event;
     const [{ gpuCount, tdpW }, open] = [await lotIn(context, lotId), { ...event, openWh: String(openWh) }];
     const maxWh = mostOfferedWh({ gpuCount, tdpW }, open);
     demand(askedWh <= maxWh, "Power_BadEnergy", { maxWh });

@@ -1,9 +1,8 @@
 import { id } from "ethers";
 
-import { creationOf, modelCallsOf } from "../../model/deal/creation.ts";
+import { modelCallsOf } from "../../model/deal/creation.ts";
 import { symbolOf } from "../../model/dealFile.ts";
 import { earlyEndNotes, raiseEndOf } from "../../model/deal/raiseEnd.ts";
-import { facilityTermsOf } from "../../model/dealTerms.ts";
 import type { Role } from "../../schemas/access.ts";
 import { listableLeaseOf } from "../../protocol/financing/listing.ts";
 import { referenceDayOf } from "../../protocol/financing/referenceDay.ts";
@@ -14,6 +13,7 @@ import { figureText, time, type Text } from "../figures.ts";
 import { formerLeasesBefore, formerWarnings } from "../formerLeases.ts";
 import { lendersOf } from "../operator/lenders.ts";
 import { clausesOf, type Clause } from "./callWords.ts";
+import { encodeCreation } from "./creation.ts";
 import { demandOpen, differencesOf, lettingsOf, type Dossier } from "./dossier.ts";
 import { demandSuitableLots } from "./lotChecks.ts";
 import { callWarnings } from "./platform.ts";
@@ -34,7 +34,7 @@ export async function requestOf(context: ActionContext, dossier: Dossier): Promi
   if (dossier.facility !== null) return undefined;
   const { contracts, deployment } = context;
   const { addresses } = deployment;
-  const { deal, sponsor, asset, payees, lotIds } = dossier;
+  const { deal, lotIds } = dossier;
   const calls: Call[] = [];
   const [asOfAt, nowAt] = [Number(dossier.submittedAt), Number(await chainTimeAt(context))];
   for (const model of new Set(deal.lots.map((lot) => lot.model))) {
@@ -46,18 +46,7 @@ export async function requestOf(context: ActionContext, dossier: Dossier): Promi
   if (calls.length > 0) return { office: "risk", calls };
   if (lotIds.length === 0 || (await lettingsOf(context, dossier)).some(({ leaseId }) => leaseId === 0n))
     return undefined;
-  const data = creationOf({
-    addresses,
-    deal,
-    sponsor,
-    borrower: dossier.operator,
-    asset,
-    assetDecimalCount: dossier.unit.decimalCount,
-    terms: facilityTermsOf(deal, payees),
-    raiseUntilAt: raiseEndOf(deal),
-    facilityNumber: Number(dossier.applicationId),
-    listings: await listingsOf(context, dossier),
-  });
+  const data = encodeCreation(context, dossier, await listingsOf(context, dossier));
   return { office: "issuer", calls: [{ to: addresses.facilities, data }] };
 }
 

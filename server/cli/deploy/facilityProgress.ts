@@ -3,6 +3,7 @@ import { Transaction, ZeroAddress, dataSlice, id, keccak256, type Interface, typ
 import type { FacilityOptions } from "../../deploy/facility.ts";
 import { Failure } from "../../base/failure.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
+import { CREATION_TOPICS, rebuildCreation } from "../../protocol/financing/creationCall.ts";
 import { isNonceMined, minedReceipt } from "../../protocol/mined.ts";
 import { searchedLogs, type EventFilter } from "../../protocol/searches.ts";
 import type { Governance, OfficeCall } from "../govern/authority.ts";
@@ -15,10 +16,6 @@ export type Created = Awaited<ReturnType<FacilityOptions["created"]>>;
 
 const FACTORY: Interface = INTERFACES.facilities;
 const CREATED = INTERFACES.facilities.getEvent("FacilityCreated");
-/** The events that together repeat the arguments of a creation. */
-const CREATION_TOPICS = (
-  ["FacilityCreated", "LettingRuled", "LotListed", "DatesSet", "BondsRequired", "DebtTermsSet", "OwnershipSet"] as const
-).map((name) => INTERFACES.facilities.getEvent(name).topicHash);
 
 /** So many blocks take about 200 requests at ranges of 10,000. */
 const SHORT_RUN_COUNT = 1_000_000;
@@ -83,36 +80,14 @@ function createdIn(logs: readonly Log[], creation: string): Created | undefined 
     if (topics[0] !== CREATED.topicHash) continue;
     try {
       const values = FACTORY.decodeEventLog(CREATED, data, topics).toArray();
-      const [facility, classTokens, settings] = values as [string, string[], unknown];
+      const [facility, classTokens] = values as [string, string[]];
       const own = logs.filter((log) => log.topics[1] === topics[1] && CREATION_TOPICS.includes(log.topics[0]!));
-      if (callOf(settings, own) === creation) return { facility, classTokens: [...classTokens] };
+      if (rebuildCreation(own).call === creation) return { facility, classTokens: [...classTokens] };
     } catch {
       // This is another facility, whose names are not valid text.
     }
   }
   return undefined;
-}
-
-/** The call that created a facility, from the factory's events about it. */
-function callOf(settings: unknown, logs: readonly Log[]): string {
-  const events = logs.map((log) => FACTORY.parseLog(log)!);
-  const argumentsOf = (name: string) =>
-    events.filter((event) => event.name === name).map(({ args }) => args.toArray().slice(1) as unknown[]);
-  const [letting] = argumentsOf("LettingRuled").flat();
-  if (letting === undefined) return FACTORY.encodeFunctionData("create", [settings]);
-  const listings = argumentsOf("LotListed").map(([lotId, leaseId]) => ({ lotId, leaseId }));
-  const [datesAt = []] = argumentsOf("DatesSet").flat();
-  const [bonds = ZeroAddress] = argumentsOf("BondsRequired").flat();
-  const debtTerms = argumentsOf("DebtTermsSet").flat();
-  const ownership = argumentsOf("OwnershipSet").flat();
-  const name =
-    ownership.length > 0 ? "createWithOwnership" : debtTerms.length === 0 ? "createWithTerms" : "createWithDebtTerms";
-  return FACTORY.encodeFunctionData(name, [
-    settings,
-    { letting, listings, datesAt, bonds },
-    ...debtTerms,
-    ...ownership,
-  ]);
 }
 
 /** Whether the chain shows the effect of a call of `buildFacility` or `facilityCalls`, other than the creation. */

@@ -9,6 +9,8 @@ import { proposeLoan } from "../../../server/actions/operator/loanProposal.ts";
 import { dealTextOf, openApplicationOf } from "../../../server/actions/operator/loans.ts";
 import { appliedLoanOf, planApply, planLoanDraw, planRestOfApply } from "../../../server/actions/operator/loanSteps.ts";
 import { priceFormatter } from "../../../server/actions/operator/price.ts";
+import { dossierOf } from "../../../server/actions/sponsor/dossier.ts";
+import { planProspectus } from "../../../server/actions/sponsor/prospectus.ts";
 import { tryPlan } from "../../../server/actions/trial.ts";
 import { apiAt } from "../../../server/base/apiClient.ts";
 import { codeOf } from "../../../server/base/failure.ts";
@@ -361,9 +363,29 @@ describe("operator borrow", function () {
         return plan.steps.map(({ label }) => label.en.split(" ")[0]);
       };
       expect(await stepsOf(planRestOfApply)).to.deep.equal(["Allow", "Subscribe", "Publish"]);
+      // The issuer may have been shown another file than the operator and the sponsor see.
+      const own = await borrower();
+      const dossier = await dossierOf(own, applicationId);
+      const { deal, payees } = dossier;
+      const fee = { name: "servicing", collectionsBps: 3_500, fixed: "0", cap: "0" };
+      for (const other of [
+        { deal: { ...deal, fees: [...deal.fees, fee] }, payees: [...payees, lender.address] },
+        { payees: payees.map(() => lender.address) },
+        { deal: { ...deal, callableMonth: 6 } },
+        { deal: { ...deal, auction: { ...deal.auction, floorBps: 1 } } },
+        { operator: lender.address },
+      ])
+        expect(await planProspectus(own, { ...dossier, ...other }).catch(codeOf)).to.equal("Application_OtherTerms");
+      const deployment = { ...own.deployment, addresses: { ...own.deployment.addresses, gate: lender.address } };
+      expect(await appliedLoanOf({ ...own, deployment }, applicationId)).to.equal(undefined);
       const onDay = (dayCount: number) => {
         const getBlock = () => Promise.resolve({ timestamp: Number(loan.closingAt) + dayCount * DAY_SEC });
-        return { provider: { getBlock } as unknown as Provider };
+        const { provider } = world;
+        const searching = {
+          getBlockNumber: provider.getBlockNumber.bind(provider),
+          getLogs: provider.getLogs.bind(provider),
+        };
+        return { provider: { getBlock, ...searching } as unknown as Provider };
       };
       expect(await stepsOf(planRestOfApply, onDay(-15))).to.deep.equal(["Publish"]);
       expect(await stepsOf(planRestOfApply, onDay(1)).catch(codeOf)).to.equal("Loan_Changed");

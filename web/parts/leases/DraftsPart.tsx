@@ -22,6 +22,7 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { leasesWords } from "./leasesWords.ts";
 import { Mark } from "../fleet/Mark.tsx";
 import { useMoneyOf } from "../fleet/money.ts";
+import { warnOfOtherTerms } from "./ownDrafts.ts";
 import { RentText } from "./RentText.tsx";
 import { TermsList } from "./TermsList.tsx";
 
@@ -120,7 +121,10 @@ export function DraftActs({ draft, account }: DraftActsProps) {
         <ActionButton
           size="xs"
           action={{
-            ...planned(words.openTitle(terms.lotId), (context) => planOpening(context, draft)),
+            ...planned(words.openTitle(terms.lotId), async (context) => {
+              const plan = await planOpening(context, draft);
+              return { ...plan, warnings: [...warnOfOtherTerms(terms), ...(plan.warnings ?? [])] };
+            }),
             closesWhenDone: true,
           }}
         >

@@ -1,0 +1,30 @@
+import { ZeroAddress, type Interface, type Log } from "ethers";
+
+import { INTERFACES } from "../contracts.ts";
+import type { Listing } from "./listing.ts";
+
+const FACTORY: Interface = INTERFACES.facilities;
+
+/** The events that together repeat the arguments of a creation. */
+export const CREATION_TOPICS = (
+  ["FacilityCreated", "LettingRuled", "LotListed", "DatesSet", "BondsRequired", "DebtTermsSet", "OwnershipSet"] as const
+).map((name) => INTERFACES.facilities.getEvent(name).topicHash);
+
+/** The call that created a facility, and the lots that it listed, from the factory's events about it. */
+export function rebuildCreation(logs: readonly Log[]): { call: string; listings: Listing[] } {
+  const events = logs.map((log) => FACTORY.parseLog(log)!);
+  const argumentsOf = (name: string) =>
+    events.filter((event) => event.name === name).map(({ args }) => args.toArray().slice(1) as unknown[]);
+  const [, settings] = argumentsOf("FacilityCreated").flat();
+  const [letting] = argumentsOf("LettingRuled").flat();
+  if (letting === undefined) return { call: FACTORY.encodeFunctionData("create", [settings]), listings: [] };
+  const listings = argumentsOf("LotListed").map(([lotId, leaseId]) => ({ lotId, leaseId }) as Listing);
+  const [datesAt = []] = argumentsOf("DatesSet").flat();
+  const [bonds = ZeroAddress] = argumentsOf("BondsRequired").flat();
+  const debtTerms = argumentsOf("DebtTermsSet").flat();
+  const ownership = argumentsOf("OwnershipSet").flat();
+  const name =
+    ownership.length > 0 ? "createWithOwnership" : debtTerms.length === 0 ? "createWithTerms" : "createWithDebtTerms";
+  const terms = { letting, listings, datesAt, bonds };
+  return { call: FACTORY.encodeFunctionData(name, [settings, terms, ...debtTerms, ...ownership]), listings };
+}
