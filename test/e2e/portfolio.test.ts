@@ -32,6 +32,13 @@ describe("the portfolio", function () {
     changeAnswers(page, {
       portfolio: () => ({ loans: [{ ...real.loans[0], ...fields }], wealth: [{ ...real.wealth[0], ...wealth }] }),
     });
+  const arrears = () => ({ totalAssets: "5000000000", sinceAt: real.asOfAt, parts: [] });
+  const changeFacility = (fields: object, on = page) =>
+    changeAnswers(on, {
+      facilities: ({ items }) => ({
+        items: items.map((one) => (one.address === stage.performing ? { ...one, ...fields } : one)),
+      }),
+    });
 
   before(async () => {
     stage = await theStage();
@@ -115,16 +122,13 @@ describe("the portfolio", function () {
 
   it("puts a deal in default first, and promises nothing for it", async () => {
     const position = { ...real.positions[0]!, valueAssets: null, exitPriceWad: null, valueState: "None" };
-    const defaulted = { state: "Enforcement", arrears: { totalAssets: "5000000000", sinceAt: real.asOfAt, parts: [] } };
+    await changeFacility({ state: "Enforcement", arrears: arrears() });
     await changeAnswers(page, {
       portfolio: () => ({
         positions: [position],
         totals: [{ ...real.totals[0], valueAssets: null }],
         loans: [{ ...real.loans[0], healthWad: null }],
         wealth: [{ ...real.wealth[0], classAssets: null, netAssets: null, netValueAssets: null }],
-      }),
-      facilities: ({ items }) => ({
-        items: items.map((one) => (one.address === stage.performing ? { ...one, ...defaulted } : one)),
       }),
       value: ({ classes }) => ({ classes: classes.map((one) => ({ ...one, isUsable: false })) }),
     });
@@ -137,6 +141,26 @@ describe("the portfolio", function () {
     expect(text).to.match(/behind by 5,000\.00[^]+own\?\s+not known[^]+earned\?\s+not known[^]+next\?\s+not known/);
     expect(text).to.match(/with cash\s+not known[^]+There is no schedule/);
     await lookAt(page, "portfolio-default");
+  });
+
+  it("does not doubt payments of a facility in arrears that has none scheduled", async () => {
+    await changeFacility({ state: "EarlyAmortisation", arrears: arrears() });
+    await page.route("**/calendar", (route) => route.fulfill({ json: { items: [], next: null } }));
+    expect(await open())
+      .to.contain("There is no schedule")
+      .and.not.contain("may not come");
+  });
+
+  it("warns an account that has only vault shares of a default inside the vault", async () => {
+    const visitor = await stage.visit("/portfolio", { wallet: stage.job.world.cast.saver });
+    await connect(visitor);
+    await changeFacility({ state: "Enforcement", arrears: arrears() }, visitor.page);
+    await visitor.page.reload();
+    const task = visitor.page.locator(".task", { hasText: "Rackbond One: Enforcement" });
+    expect(await task.innerText()).to.contain("The vault holds its shares");
+    expect(await visitor.page.locator(".owned").innerText()).to.not.contain("Rackbond One");
+    await visitor.page.unrouteAll({ behavior: "ignoreErrors" });
+    await visitor.context.close();
   });
 
   it("keeps yen apart from dollars", async () => {

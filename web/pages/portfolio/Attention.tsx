@@ -16,12 +16,14 @@ import { portfolioWords } from "./portfolioWords.ts";
 import { TaskLink, TaskRow, useTaskAmount } from "./TaskRow.tsx";
 import { judgeLoan, listTasks } from "./tasks.ts";
 import { taskWords } from "./taskWords.ts";
+import { useVaultFacilities } from "./useVaultFacilities.ts";
 
 /** What the account should do or know now, the worst first. Without a task there is no card. */
 export function Attention({ books }: { books: Books }) {
   const words = useWords(taskWords);
   const { refund } = useWords(portfolioWords);
-  const tasks = listTasks(books);
+  const vaultFacilities = useVaultFacilities(books);
+  const tasks = listTasks(books, vaultFacilities);
   if (tasks.length === 0) return null;
   return (
     <section className="card section attention" aria-label={words.attention}>
@@ -36,7 +38,9 @@ export function Attention({ books }: { books: Books }) {
             </TaskRow>
           );
         const { address, name } = task.facility;
-        if (task.kind === "trouble") return <TroubleTask key={address} books={books} facility={task.facility} />;
+        const isInVault = vaultFacilities?.includes(address) === true;
+        if (task.kind === "trouble")
+          return <TroubleTask key={address} books={books} facility={task.facility} isInVault={isInVault} />;
         const link = <TaskLink href={`/facilities/${address}`} text={refund} />;
         return (
           <TaskRow key={address} title={words.refundTitle(name)} actions={link}>
@@ -48,7 +52,7 @@ export function Attention({ books }: { books: Books }) {
   );
 }
 
-function TroubleTask({ books, facility }: { books: Books; facility: Facility }) {
+function TroubleTask({ books, facility, isInVault }: { books: Books; facility: Facility; isInVault: boolean }) {
   const [words, deal, late] = [useWords(taskWords), useWords(dealWords), useWords(arrearsWords)];
   const { language } = useLanguage();
   const amount = useTaskAmount(books.portfolio);
@@ -72,6 +76,7 @@ function TroubleTask({ books, facility }: { books: Books; facility: Facility }) 
       {arrears !== null &&
         isNamed &&
         words.arrears(amount(arrears.totalAssets, asset), dateText(arrears.sinceAt, language))}
+      {isInVault && words.inVault}
     </TaskRow>
   );
 }

@@ -40,8 +40,8 @@ export function isTroubled({ state, arrears, unwoundAt }: Facility): boolean {
   return state !== "Closed" && (arrears !== null || isWoundDown);
 }
 
-/** The tasks of a portfolio, the worst first. */
-export function listTasks(books: Books): Task[] {
+/** The tasks of a portfolio, the worst first. `vaultFacilities` is null if the holdings of its vaults are not known. */
+export function listTasks(books: Books, vaultFacilities: readonly string[] | null): Task[] {
   const { loans, facilityLoans = [], wealth } = books.portfolio;
   const held = listTranches(books).filter(({ position }) => ownShares(position) > 0n);
   const stakes = new Set([
@@ -50,6 +50,9 @@ export function listTasks(books: Books): Task[] {
     ...loans.filter(({ supplyAssets }) => supplyAssets !== "0").map((loan) => findMarket(books, loan)?.facility),
   ]);
   const facilities = books.facilities.filter(({ address }) => stakes.has(address));
+  const isUnchecked =
+    held.some(({ facility }) => facility === undefined) ||
+    (vaultFacilities?.some((address) => books.facilities.every((one) => one.address !== address)) ?? true);
   const tasks: (Task | false)[] = [
     ...loans.map((loan): Task | false => {
       const state = judgeLoan(loan);
@@ -60,12 +63,15 @@ export function listTasks(books: Books): Task[] {
         ? { kind: "refund", facility }
         : isTroubled(facility) && { kind: "trouble", facility },
     ),
+    ...books.facilities
+      .filter(({ address }) => vaultFacilities?.includes(address) && !stakes.has(address))
+      .map((facility): Task | false => isTroubled(facility) && { kind: "trouble", facility }),
     ...held.flatMap(({ position, facility }): (Task | false)[] => {
       const { frozenShares, valueState = "None" } = position;
       const isPriced = valueState === "Usable" || valueState === "Escrow" || facility?.state === "Closed";
       return [frozenShares !== "0" && { kind: "frozen", position }, !isPriced && { kind: "price", position }];
     }),
-    held.some(({ facility }) => facility === undefined) && { kind: "unchecked" },
+    isUnchecked && { kind: "unchecked" },
     wealth.some(({ claimableAssets }) => claimableAssets !== "0") && { kind: "claim" },
   ];
   const rank = (task: Task) => WORST_FIRST.indexOf(task.kind === "loan" ? task.state : task.kind);

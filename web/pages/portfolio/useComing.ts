@@ -49,7 +49,7 @@ export function useComing(books: Books): Coming {
   const answers = useQueries({ queries: paying.map(paymentsQuery) });
   const payers = paying.filter((_, place) => answers[place]!.data?.length);
   const notes: [Note, Position[]][] = [
-    ["arrears", paying.filter(({ of }) => of.arrears !== null)],
+    ["arrears", payers.filter(({ of }) => of.arrears !== null)],
     ["failed", [...unread, ...paying.filter((_, place) => answers[place]!.isLoadingError)]],
     ["equity", payers.filter(isEquity)],
     ["unscheduled", [...inState("Enforcement"), ...paying.filter((_, place) => answers[place]!.data?.length === 0)]],

@@ -144,7 +144,7 @@ export const serviceWords = withLabels({
     comma: "、",
     hours: (count) => `${count}時間`,
     shortHours: (count) => `${count}時間`,
-    days: (count) => `${count}日`,
+    days: (count) => `${count}日間`,
     gpuCount: (count) => `${count}基`,
     notKnown: "不明",
     notMeasured: "未計測",
