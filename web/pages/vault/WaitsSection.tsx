@@ -99,7 +99,7 @@ export function PaidInFull({ formatter, outlook, asked }: Omit<WaitsProps, "own"
       </>
     );
   const waitSec = Number(back.at) - Number(outlook.asOfAt);
-  const dayCount = Math.ceil(waitSec / DAY_SEC);
+  const dayCount = Math.max(1, Math.round(waitSec / DAY_SEC));
   const span = dayCount < 28 ? words.afterDays(dayCount) : words.afterMonths(Math.round((waitSec * 12) / YEAR_SEC));
   return (
     <>
