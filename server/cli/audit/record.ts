@@ -74,7 +74,7 @@ export async function fetchRecord(portal: string, lotId: bigint): Promise<Table 
 
 /** Reports the months first, because they say most exactly where a record is false. */
 export function compareRecords(own: Table, served: Table, onDifference: OnDifference): void {
-  const { lotId, gaps } = served.record;
+  const { lotId, total } = served.record;
   const differs = (subject: string, expected: unknown, found: unknown) => {
     const [one, other] = [expected, found].map((value) =>
       printable(JSON.stringify(value ?? null).replaceAll('"', "")).slice(0, 200),
@@ -88,9 +88,10 @@ export function compareRecords(own: Table, served: Table, onDifference: OnDiffer
       differs(`${subject}: ${column.join(".")}`, valueAt(expected, column), valueAt(found, column));
   };
   // A server without the lists of its unknown hours cannot know which GPUs the lot had then.
-  const isCompared = (name: string) => gaps.length === 0 || !FROM_LISTS.includes(name);
+  const isWhole = total.unknownHourCount === 0;
+  const isCompared = (name: string) => isWhole || !FROM_LISTS.includes(name);
   const columns = columnsOf(RecordRowSchema).filter(([name]) => isCompared(name!));
-  const known = ({ rows }: Table) => rows.filter(({ service }) => gaps.length === 0 || service !== null);
+  const known = ({ rows }: Table) => rows.filter(({ service }) => isWhole || service !== null);
   const nameRow = ({ name, month }: RecordRow) => `GPU ${name.slice(0, 80)}, ${month ?? "all months"}`;
   const found = Map.groupBy(known(served), nameRow);
   for (const row of known(own).sort((a, b) => Number(a.month === null) - Number(b.month === null))) {
@@ -132,6 +133,9 @@ export function recordLines(result: RecordResult | null | undefined): string[] {
     result.served === null
       ? "it was compared with no server's record; for that, give --api a portal that has one"
       : `it was compared with the hours that the server's record has (${describe(result.served)})`,
+    ...(result.served !== null && result.served.unknownHourCount > 0
+      ? ["because of its unknown hours, the server's hosts and replacements were not compared"]
+      : []),
   ];
 }
 

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { cpSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -5,6 +6,8 @@ import { pathToFileURL } from "node:url";
 
 import { expect } from "chai";
 
+import { forgetAbove, headBlock } from "../../../server/chain/events.ts";
+import { compareRecords } from "../../../server/cli/audit/record.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import { identityLine } from "../../../server/protocol/telemetry/identityTree.ts";
 import { addFinalDays } from "../../../server/readmodel/record/adding.ts";
@@ -181,6 +184,39 @@ describe("the stored service record", () => {
     ]);
   });
 
+  it("forgets the days and the lots that a reorganisation of the chain removes", async () => {
+    await told.report(26, silence(2));
+    await add();
+    const [before, fork] = [await readAll(), (await headBlock(told.store.db))!.number];
+    await told.report(24, silence(3));
+    await told.regroup([4]);
+    await told.report(48);
+    await add();
+    expect([(await readRecord()).gaps, (await readRecord(2n)).gpuCount]).to.deep.equal([[], 1]);
+    await forgetAbove(told.store.db, fork);
+    await add();
+    expect(await readAll()).to.deep.equal(before);
+    expect(await told.sources.record(2n)).to.equal(undefined);
+  });
+
+  it("counts a reported hour without any reading as downtime, like the meter", async () => {
+    await told.report(2, silence(1, 2, 3));
+    await told.report(24);
+    await add();
+    expect((await readRecord()).total.service).to.include({ downSec: String(6 * 3600) });
+  });
+
+  it("is compared whole by the audit if the server names a gap that has no hour", async () => {
+    await reportDays();
+    await add();
+    const gaps = [{ month: "2026-01", fromEpoch: "2", toEpoch: "1", isPending: false }];
+    const own = { record: { ...(await readRecord()), gaps }, rows: (await readPage({ limit: "1" })).items };
+    const served = { record: { ...own.record, hosts: [] }, rows: [{ ...own.rows[0]!, isReplacement: true }] };
+    const subjects: string[] = [];
+    compareRecords(own, served, ({ subject }) => void subjects.push(subject));
+    expect(subjects).to.deep.equal([`GPU ${gpu(2)}, all months: isReplacement`, "summary: hosts"]);
+  });
+
   it("ends when a lot is retired, and links that lot from the GPU's next one without adding its hours", async () => {
     await told.report(24);
     await told.tell("registry", "LotRetired", { lotId: "1" });
@@ -240,5 +276,14 @@ describe("the stored service record", () => {
     const { gpuCount, gaps } = await readRecord(2n);
     expect([gpuCount, gaps.map(({ isPending }) => isPending)]).to.deep.equal([500, [false]]);
     expect((await readRecord(3n)).total.service!.owedSec).to.equal("86400");
+  });
+});
+
+describe("the service record's thread", () => {
+  // Only root may raise a priority, so for any other user the thread would not start.
+  it("keeps the priority of a program that has the lowest one", () => {
+    const thread = new URL("../../../server/readmodel/record/recordThread.ts", import.meta.url);
+    const script = `os.setPriority(19); import("${thread.href}").then(() => console.log(String(os.getPriority())))`;
+    expect(execFileSync(process.execPath, ["-e", script], { encoding: "utf8" })).to.equal("19\n");
   });
 });
