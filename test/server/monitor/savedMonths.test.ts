@@ -328,6 +328,10 @@ describe("a monitor's saved months", function () {
       keep();
     });
 
+    it("has no service record, which would count unknown time as downtime", async () => {
+      expect([(await ask("lots/1")).status, (await ask("lots/1/record")).status]).to.deep.equal([200, 404]);
+    });
+
     it("restates a month of 0.5.0 beside its original, and gives each lender only its own hosts", async () => {
       // Sixteen GPUs at 20,000 dollars, and eight at 1,200,000 yen, with four fifths of their life left.
       expect(savedMonths(folder).map((one) => [one.name, ...Object.values(manifestOf(one).amounts)])).to.deep.equal([

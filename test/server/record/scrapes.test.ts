@@ -14,7 +14,7 @@ import { identityLines, namedIdentityRoot } from "../../../server/protocol/telem
 import { SEALED_FORM } from "../../../server/protocol/telemetry/packed.ts";
 import { readingDomain } from "../../../server/protocol/telemetry/reading.ts";
 import type { Report } from "../../../server/protocol/telemetry/report.ts";
-import type { LotRecord, RecordRows } from "../../../server/schemas/record.ts";
+import { RECORD_SORTS, type LotRecord, type RecordRows } from "../../../server/schemas/record.ts";
 import { archiveSet } from "../../../server/store/archive/archiving.ts";
 import { openFiles } from "../../../server/store/files.ts";
 import type { Store } from "../../../server/store/store.ts";
@@ -242,6 +242,10 @@ describe("the service record of a lot, from scrapes to the audit", () => {
     expect(out).to.contain("30 opened");
     expect(saved).to.equal(await readCsv(2));
     for (const line of saved!.trim().split("\r\n").slice(1)) expect(line).to.match(/,true,,,,$/);
+    for (const sort of RECORD_SORTS) {
+      const { items } = await get<RecordRows>(`2/record/gpus?hasMonths=true&sort=${sort}`);
+      expect(new Set(items.map(({ load }) => load))).to.deep.equal(new Set([null]));
+    }
     const record = await get<LotRecord>("2/record");
     expect(record).to.include({ isSameAsMeter: true, leastActiveSec: null, mostActiveSec: null });
     expect([record.total.isSealed, record.total.load, record.meter!.load]).to.deep.equal([true, null, null]);
@@ -277,44 +281,68 @@ describe("the service record of a lot, from scrapes to the audit", () => {
     expect((await audit(1, program.apiUrl, "--record", path("served.json"))).said).to.contain("name a new file");
   });
 
-  it("is unknown on an API with its own database and no readings, until the archive comes", async function () {
+  describe("on an API with a database of its own", function () {
     this.timeout(400_000);
-    const filesFolder = path("separate", "files");
-    cpSync(path("program", "files", "identities"), join(filesFolder, "identities"), { recursive: true });
-    const variables = {
+    const variablesIn = async (name: string) => ({
       RACKBOND_DEPLOYMENT: path("served.json"),
       RACKBOND_RPC_URL: world.rpcUrl,
-      RACKBOND_DATA: path("separate"),
+      RACKBOND_DATA: path(name),
       RACKBOND_PORT: "0",
       RACKBOND_MAX_DELAY_MS: "60000",
-      DATABASE_URL: await databaseOf(path("separate")),
-    };
-    const { chainId, addresses } = world.deployment;
+      DATABASE_URL: await databaseOf(path(name)),
+    });
     const archive = async (chosen: readonly Report[]) => {
-      const job = { place: { filesFolder }, domain: readingDomain(BigInt(chainId), addresses.telemetry) };
+      const { chainId, addresses } = world.deployment;
+      const place = { filesFolder: path("separate", "files") };
+      const job = { place, domain: readingDomain(BigInt(chainId), addresses.telemetry) };
       for (const report of chosen)
         expect(await archiveSet({ ...job, report, setFolder: path("program", "files") })).to.equal(undefined);
     };
-    const serving = async (work: (url: string) => Promise<unknown>) => {
-      const api = await startService(world.folder, variables, "api");
+    const serving = async (name: string, work: (url: string) => Promise<unknown>) => {
+      const api = await startService(world.folder, await variablesIn(name), "api");
       await work(api.url).finally(() => api.stop());
     };
+    const untilWhole = async (url: string) => {
+      const whole = await readCsv(1);
+      await until(async () => (await readCsv(1, url)) === whole, "all months", { everyMs: 300, limitMs: 120_000 });
+    };
 
-    await archive(reports.slice(6));
-    await serving(async (url) => {
-      await untilAdded(url);
-      expect((await get<LotRecord>("1/record", url)).gaps).to.deep.equal([
-        { month: "2025-12", fromEpoch: String(FIRST), toEpoch: String(NEW_YEAR - 1), isPending: false },
-      ]);
-      const { items } = await get<RecordRows>("1/record/gpus?hasMonths=true&sort=index&limit=1", url);
-      expect(items[1]).to.include({ month: "2025-12", unknownHourCount: 6, service: null, load: null });
-      expect(items[0]!.service).to.deep.equal(items[2]!.service);
-      const { code, out, saved } = await audit(1, url);
-      expect([code, saved], out).to.deep.equal([0, await readCsv(1)]);
-      expect(out).to.contain("6 hours unknown");
+    it("is unknown without the readings", async () => {
+      for (const kind of ["identities", "methodologies"])
+        cpSync(path("program", "files", kind), path("separate", "files", kind), { recursive: true });
+      await archive(reports.slice(6));
+      await serving("separate", async (url) => {
+        await untilAdded(url);
+        expect((await get<LotRecord>("1/record", url)).gaps).to.deep.equal([
+          { month: "2025-12", fromEpoch: String(FIRST), toEpoch: String(NEW_YEAR - 1), isPending: false },
+        ]);
+        const { items } = await get<RecordRows>("1/record/gpus?hasMonths=true&sort=index&limit=1", url);
+        expect(items[1]).to.include({ month: "2025-12", unknownHourCount: 6, service: null, load: null });
+        expect(items[0]!.service).to.deep.equal(items[2]!.service);
+        const { code, out, saved } = await audit(1, url);
+        expect([code, saved], out).to.deep.equal([0, await readCsv(1)]);
+        expect(out).to.contain("6 hours unknown").and.contain("hosts and replacements were not compared");
+      });
     });
-    await archive(reports.slice(0, 6));
-    const whole = await readCsv(1);
-    await serving((url) => until(async () => (await readCsv(1, url)) === whole, "December", { everyMs: 300 }));
+
+    it("is filled when the archive comes", async () => {
+      await archive(reports.slice(0, 6));
+      await serving("separate", untilWhole);
+    });
+
+    it("is made again after a restore, by two replicas that migrate a database of 0.8.0 at once", async () => {
+      for (const [name, verb] of [
+        ["separate", "save"],
+        ["restored", "restore"],
+      ] as const) {
+        const { code, said } = await runHere(world.folder, await variablesIn(name), ["backup", verb, "saved"]);
+        expect(code, said).to.equal(0);
+      }
+      const restored = await openStoreIn(path("restored"));
+      await restored.db
+        .query("drop table lot_records, gpu_months, gpu_records; delete from schema_migrations where number = 23")
+        .finally(() => restored.close());
+      await Promise.all([serving("restored", untilWhole), serving("restored", untilWhole)]);
+    });
   });
 });
