@@ -11,6 +11,7 @@ import { useCoins } from "../../../api/coins.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Answered, Empty, Loading } from "../../../components/States.tsx";
+import { useDemo } from "../../../demo/useDemo.ts";
 import { countText, dateText, shortHex } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { CopyBlock } from "../../../parts/fleet/CopyBlock.tsx";
@@ -140,7 +141,10 @@ function Doubts({ record: { isSameAsMeter, gaps } }: { record: LotRecord }) {
 
 function Recompute({ record: { lotId, total } }: { record: LotRecord }) {
   const words = useWords(serviceWords);
-  const command = `rackbond audit --api ${location.origin} --rpc "$YOUR_NODE" --lot ${lotId} --record lot-${lotId}.csv`;
+  const { origin } = location;
+  // The audit checks each file against its hash on the chain, so it can take them from this server.
+  const files = `--files ${origin}${useDemo() ? " --allow-private" : ""}`;
+  const command = `rackbond audit --api ${origin} ${files} --rpc "$YOUR_NODE" --lot ${lotId} --record lot-${lotId}.csv`;
   return (
     <section id="recompute" className="section card service-trust">
       <div>
