@@ -5,6 +5,7 @@ import { expect } from "chai";
 
 import { buildOf } from "../../../scripts/compat/older.ts";
 import { freePort } from "../../../server/base/freePort.ts";
+import { openStore } from "../../../server/store/store.ts";
 import { until } from "../../../world/until.ts";
 import { firstFirms } from "./launch.ts";
 import { ETHER, GPU_COUNT, PATIENT, type Firm, type Pilot } from "./network.ts";
@@ -19,6 +20,17 @@ const OLDER = "00c3d268";
 export const buildOlder = () => buildOf(OLDER);
 
 export const lastFirms = ({ platform, newFirm, firmB, firmC }: Pilot) => [platform, newFirm, firmB, firmC];
+
+/** Makes a stopped oracle's database as 0.7.0 would have it, which refuses a later migration. */
+async function undoMigrations(firm: Firm): Promise<void> {
+  const store = await openStore({ dataDir: join(firm.folder, "oracle/data") });
+  try {
+    await store.db.query("drop table lot_records, gpu_months, gpu_records");
+    await store.db.query("delete from schema_migrations where name like '%service_record%'");
+  } finally {
+    await store.close();
+  }
+}
 
 /** Runs a firm's oracle as 0.7.0, which has the folder's settings in its environment. */
 async function startOlder(firm: Firm, peers: readonly Firm[]): Promise<void> {
@@ -35,6 +47,7 @@ export async function runBesideOlder(pilot: Pilot): Promise<void> {
   await firmB.follow("backup");
   await secondHost.stop("agent");
   await firmC.stop("oracle");
+  await undoMigrations(firmC);
   await startOlder(firmC, firstFirms(pilot));
   expect(await pilot.passHour([host])).to.equal(GPU_COUNT);
   const { hasFailed, text } = await pilot.status();
