@@ -100,6 +100,12 @@ describe("a lot's service record", function () {
     expect(readFileSync(join(stage.folder, "lot-1.csv"), "utf8")).to.equal(Buffer.from(table).toString());
   });
 
+  it("leaves the source of files to the command if the portal lists its oracles", async () => {
+    await change(/\/v1\/oracles$/, () => ({ cards: [] }));
+    await open(OPEN);
+    await page.locator("#recompute pre", { hasText: "--lot 1", hasNotText: "--files" }).waitFor();
+  });
+
   it("sorts by any column, in both directions", async () => {
     await open(OPEN);
     const loads = gpus.map((gpu) => roundFigures(gpu)[3]);

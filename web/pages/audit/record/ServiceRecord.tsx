@@ -142,9 +142,10 @@ function Doubts({ record: { isSameAsMeter, gaps } }: { record: LotRecord }) {
 function Recompute({ record: { lotId, total } }: { record: LotRecord }) {
   const words = useWords(serviceWords);
   const { origin } = location;
-  // The audit checks each file against its hash on the chain, so it can take them from this server.
-  const files = `--files ${origin}${useDemo() ? " --allow-private" : ""}`;
-  const command = `rackbond audit --api ${origin} ${files} --rpc "$YOUR_NODE" --lot ${lotId} --record lot-${lotId}.csv`;
+  // The audit takes the files from the oracles that a portal lists. A portal without a list serves them itself.
+  const ownFiles = ` --files ${origin}${useDemo() ? " --allow-private" : ""}`;
+  const files = Array.isArray(useApiQuery("/v1/oracles").data?.cards) ? "" : ownFiles;
+  const command = `rackbond audit --api ${origin}${files} --rpc "$YOUR_NODE" --lot ${lotId} --record lot-${lotId}.csv`;
   return (
     <section id="recompute" className="section card service-trust">
       <div>
