@@ -50,12 +50,12 @@ describe("a lot's service record", function () {
     await page.getByRole("button", { name: "Search", exact: true }).click();
   };
   /** Changes the answers of a route from now on. */
-  const change = <T>(path: RegExp, changed: (answer: T) => object) =>
+  const change = (path: RegExp, changed: (answer: never) => object) =>
     page.route(path, async (route) => {
-      await route.fulfill({ json: changed((await (await fetch(route.request().url())).json()) as T) });
+      await route.fulfill({ json: changed((await (await fetch(route.request().url())).json()) as never) });
     });
   const changeRecord = (fields: Partial<LotRecord>) =>
-    change<LotRecord>(/\/record$/, (answer) => ({ ...answer, ...fields }));
+    change(/\/record$/, (answer: LotRecord) => ({ ...answer, ...fields }));
 
   before(async () => {
     stage = await theStage();
@@ -148,7 +148,7 @@ describe("a lot's service record", function () {
     // The demo publishes no serials. An operator that does has the GPU found as a claim.
     const { places } = await served<IdentitySearch>(`/v1/search/identity/${gpu.deviceId}`);
     const claims = [{ ...places[0]!, sharedAnchor: identityAnchor(SERIAL), saidByLotIds: ["1"] }];
-    await change<IdentitySearch>(new RegExp(identityAnchor(SERIAL)), (found) => ({ ...found, claims }));
+    await change(new RegExp(identityAnchor(SERIAL)), (found: IdentitySearch) => ({ ...found, claims }));
     await search(SERIAL);
     await rowOf(gpu).locator("button[aria-expanded=true]").waitFor();
     await search("GPU-00000000-0000-4000-8000-000000000001");
@@ -185,7 +185,7 @@ describe("a lot's service record", function () {
     await follow(page.locator(".totalled"));
     const [at, assets] = ["1790000000", "5000000000"];
     const auction = { startedAt: at, endsAt: at, priceAssets: assets, startAssets: assets, floorAssets: "0" };
-    await change<object>(/\/v1\/facilities\/\w+$/, (facility) => ({ ...facility, state: "Enforcement" }));
+    await change(/\/v1\/facilities\/\w+$/, (facility: object) => ({ ...facility, state: "Enforcement" }));
     await change(/\/auctions$/, () => ({ items: [{ ...auction, lotId: "1", stoppedUntilAt: null }], next: null }));
     await open(`/facilities/${stage.performing}`);
     await follow(page.getByRole("region", { name: "Auctions of the GPUs" }));
@@ -219,7 +219,7 @@ describe("a lot's service record", function () {
       return { ...row, untilAt: at, load: { ...row.load!, activeSec: null, activeGpuHoursPerMWh: null } };
     };
     const earlierLots = [{ deviceId: put.deviceId, lotId: "4", untilAt: at }];
-    await change<RecordRows>(/\/record\/gpus/, ({ items, next }) => ({ items: items.map(changed), next, earlierLots }));
+    await change(/\/record\/gpus/, ({ items, next }: RecordRows) => ({ items: items.map(changed), next, earlierLots }));
     await open(`${OPEN}&anchor=${put.deviceId}`);
     expect(await page.innerText("main")).to.match(/do not add up[^]+Some hours are not known[^]+How hard have they/);
     expect(await page.locator(".answers").innerText()).to.match(/Not known\s+2 days\s+GPUs replaced\s+1/);
