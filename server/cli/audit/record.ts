@@ -151,7 +151,7 @@ export async function writingRecord<T>(
     const message = `--record: ${messageOf(error)}; name a new file in a folder that you can write to`;
     throw new Failure("Config_Record", message, { cause: error });
   }
-  let isSaved = false;
+  let isSaved = false as boolean;
   try {
     return await work((rows) => {
       writeFileSync(handle, csvOf(RecordRowSchema, rows));

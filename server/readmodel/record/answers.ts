@@ -36,7 +36,7 @@ export async function readRecordRows(view: View, lotId: bigint, query: RecordQue
      order by sort_keys[$3] * $4 desc nulls last, device_index, device_id offset $5 limit $6`,
     [
       lotId,
-      query.deviceId === undefined ? null : bytes(query.deviceId as Hex),
+      query.deviceId === undefined ? null : bytes(query.deviceId),
       RECORD_SORTS.indexOf(query.sort ?? "down") + 1,
       query.isReversed === "true" ? -1 : 1,
       offset,

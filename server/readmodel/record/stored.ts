@@ -92,7 +92,10 @@ export async function writeMonth(
   if (added !== undefined) addLater(own, added.gpus);
   if (isAppended) addLater(gpus, added.gpus);
   else for (const name of Object.keys(months).sort()) addLater(gpus, name === month ? own : await readMonth(name));
-  if (added !== undefined && gpus.size > limitRows(lot.gpuCount)) return await markFull(tx, lotId);
+  if (added !== undefined && gpus.size > limitRows(lot.gpuCount)) {
+    await markFull(tx, lotId);
+    return;
+  }
 
   const placed = placeGpus(gpus, lot.roots);
   await tx.query("delete from gpu_months where lot_id = $1 and month = $2", [lotId, month]);

@@ -172,7 +172,7 @@ describe("the service record of a lot, from scrapes to the audit", () => {
     store = await openStoreIn(path("program"));
   });
   after(async () => {
-    await store?.close();
+    await store.close();
     await program.stop();
     await world.stop();
   });
