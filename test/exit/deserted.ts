@@ -154,10 +154,14 @@ export async function desertedWorld(closing: Closing) {
 async function freeProvider(chainUrl: string, closing: Closing) {
   const counts = { calls: 0, ranges: 0 };
   const limit = { blockCount: RANGE_COUNT };
-  const answer = async (call: { id: number; method: string; params: { fromBlock?: string; toBlock?: string }[] }) => {
+  /** The contracts whose events were asked for, in lower case. */
+  const searched = new Set<string>();
+  type Filter = { address?: string | string[]; fromBlock?: string; toBlock?: string };
+  const answer = async (call: { id: number; method: string; params: Filter[] }) => {
     const refuse = (code: number, message: string) => ({ jsonrpc: "2.0", id: call.id, error: { code, message } });
     if (call.method === "eth_call" && ++counts.calls % 80 === 0) return refuse(-32_007, "request limit reached");
     const [filter] = call.method === "eth_getLogs" ? call.params : [];
+    for (const address of [filter?.address ?? []].flat()) searched.add(address.toLowerCase());
     if (Number(filter?.toBlock) - Number(filter?.fromBlock) >= limit.blockCount) {
       counts.ranges++;
       return refuse(-32_615, `eth_getLogs is limited to a ${limit.blockCount} range`);
@@ -176,5 +180,5 @@ async function freeProvider(chainUrl: string, closing: Closing) {
   server.keepAliveTimeout = 0;
   await once(server.listen(0, "127.0.0.1"), "listening");
   closing.add(() => server.close().closeAllConnections());
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, counts, limit };
+  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, counts, limit, searched };
 }

@@ -139,7 +139,11 @@ describe("leaving with all servers gone", function () {
     for (const flag of ["", " --withdraw"]) await w.exit(cast.operator, `allow-${move}${flag}`);
     expect(await w.exit(cast.sponsor, move, 1)).to.include("has to agree first");
     await w.exit(cast.operator, `allow-${move}`);
+    w.free.searched.clear();
     await w.exit(cast.sponsor, move);
+    expect([...w.free.searched], "a search for a creation reads the whole history").not.to.include(
+      deployment.addresses.facilities.toLowerCase(),
+    );
     expect([await contracts.registry.lienHolder(2), await contracts.leases.payeeOf(1)]).to.deep.equal([
       facility,
       facility,
