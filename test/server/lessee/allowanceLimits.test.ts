@@ -2,10 +2,9 @@ import { ZeroHash } from "ethers";
 
 import { openingApproval, paymentApprovalSteps } from "../../../server/actions/lessee/leaseAllowance.ts";
 import { rememberSignature } from "../../../server/actions/operator/seenDrafts.ts";
-import type { Memory, Seen } from "../../../server/actions/seen.ts";
 import type { Holding } from "../../../server/actions/stablecoin/wallet.ts";
 import { termsFromFields, USUAL as USUAL_FIELDS } from "../../../server/wording/draftFields.ts";
-import { DAY, NOW, at, casesOf, outlineOf, type Scripted } from "../../worlds/scripted.ts";
+import { DAY, NOW, at, casesOf, openMemory, outlineOf, type Scripted } from "../../worlds/scripted.ts";
 
 /** Terms that begin today, and whose opening takes a deposit. */
 function draftTerms(token: string, depositAssets: string) {
@@ -19,8 +18,7 @@ function draftTerms(token: string, depositAssets: string) {
 
 /** The context of a machine on which the lessee has signed a draft that takes 30, in the token that `signedIn` names. */
 async function signDraft({ context, answers }: Scripted) {
-  const kept = new Map<string, readonly Seen[]>();
-  const memory: Memory = { get: (name) => kept.get(name) ?? [], set: kept.set.bind(kept), fileOf: String };
+  const memory = openMemory();
   const terms = draftTerms(answers["signedIn"] as string, "30");
   await rememberSignature({ ...context, memory }, { draftId: ZeroHash, terms });
   return { ...context, memory };

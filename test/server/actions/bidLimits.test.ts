@@ -1,0 +1,97 @@
+import { figureText } from "../../../server/actions/figures.ts";
+import {
+  bindStandingBid,
+  evidenceEffects,
+  evidenceWarnings,
+  readEvidence,
+} from "../../../server/actions/operator/lotEvidence.ts";
+import { codeOf } from "../../../server/base/failure.ts";
+import { DAY, LACKING, NOW, casesOf, openMemory, outlineOf, refused, type Answers } from "../../worlds/scripted.ts";
+import { USD } from "../../worlds/scriptedLoan.ts";
+
+/** A lot with these levels, whose evidence counts up to a class. */
+const attested = (levels: number[], evidenceClass = levels.length) => ({
+  "registry.evidenceClass": BigInt(evidenceClass),
+  "registry.attestations": (_: bigint, level: number) => ({ expiresAt: levels.includes(level) ? NOW : 0n }),
+});
+const USUAL = {
+  ...attested([1, 2]),
+  "registry.isFrozen": false,
+  "registry.changeCount": 0n,
+  "valuation.bookAssets": 600n * USD,
+};
+
+describe("the limits of a bid for a lot", () => {
+  describe("for its evidence", () => {
+    const KNOWN = { frozen: /is frozen/, void: /has no attestation/, expired: /has expired/ };
+    const check = casesOf(USUAL, async ({ context }) => {
+      const evidence = await readEvidence(context, 1n);
+      return [
+        ...evidenceEffects(context, evidence).map(({ after, tone }) => figureText(after) + (tone === "bad" ? "!" : "")),
+        ...outlineOf({ warnings: evidenceWarnings(evidence) }, KNOWN),
+      ];
+    });
+    check("shows the class and the book value", {}, "2, 600.00 USD");
+    check("does not warn of the lowest class", attested([1]), "1, 600.00 USD");
+    check("warns of a lot whose first level is void", attested([2], 0), "0!, 600.00 USD, void");
+    check("tells an expired attestation from that", attested([1], 0), "0!, 600.00 USD, expired");
+    check("names a freeze first", { ...attested([], 0), "registry.isFrozen": true }, "0!, 600.00 USD, frozen");
+    for (const [what, answer] of Object.entries({ zero: 0n, lacking: LACKING, refused: refused("Valuation_NoCurve") }))
+      check(`calls a book value unknown that is ${what}`, { "valuation.bookAssets": answer }, "2, unknown");
+  });
+
+  describe("for a limit that is used again", () => {
+    const KNOWN = { first: /knows no earlier run/, changed: /has become void/ };
+    /** Each run changes the chain's answers for itself and the later ones. */
+    const checkRuns = casesOf(USUAL, async ({ context, answers }) => {
+      const machine = { ...context, memory: openMemory() };
+      const outcomes = [];
+      for (const changes of answers["runs"] as Answers[]) {
+        const { limit = "100", lotId = 1n } = Object.assign(answers, changes);
+        const outcome = await bindStandingBid(
+          machine,
+          await readEvidence(context, lotId as bigint),
+          limit as string,
+        ).then((warnings) => outlineOf({ warnings }, KNOWN).join() || "bids", codeOf);
+        outcomes.push(outcome);
+      }
+      return outcomes;
+    });
+    const check = (title: string, runs: Answers[], expected: string) => checkRuns(title, { runs }, expected);
+    const [revoked, swap] = [attested([1]), { "registry.changeCount": 1n }];
+    check("says only at first that nothing was compared", [{}, {}], "first, bids");
+    check("refuses after a revocation", [{}, revoked], "first, Seen_Changed");
+    check(
+      "refuses after that of the highest level",
+      [attested([1, 2, 3, 4]), attested([1, 2, 3])],
+      "first, Seen_Changed",
+    );
+    check("goes on after an expiry", [{}, attested([1, 2], 0)], "first, bids");
+    check(
+      "only warns if the operator has changed the lot",
+      [{}, { ...revoked, ...swap }, {}],
+      "first, changed, changed",
+    );
+    check("is not lifted by a later swap", [{}, revoked, swap, {}], "first, Seen_Changed, Seen_Changed, Seen_Changed");
+    check("is not hidden by an earlier swap", [{}, swap, revoked], "first, bids, Seen_Changed");
+    check("goes on once the lot is attested again", [{}, revoked, attested([1, 2])], "first, Seen_Changed, bids");
+    check(
+      "is bound to the first class, and not to a higher one",
+      [{}, attested([1, 2, 3]), attested([1, 2])],
+      "first, bids, bids",
+    );
+    check("begins anew with another limit", [{}, { ...revoked, limit: "99.99" }], "first, first");
+    check("begins anew for another lot", [{}, { ...revoked, lotId: 2n }], "first, first");
+    check("ends after 90 idle days", [{}, { ...revoked, nowAt: NOW + 90n * DAY }], "first, first");
+    check(
+      "is prolonged by a refused run",
+      [{}, { ...revoked, nowAt: NOW + 90n * DAY - 1n }, { nowAt: NOW + 179n * DAY }],
+      "first, Seen_Changed, Seen_Changed",
+    );
+    casesOf(USUAL, async ({ context }) => bindStandingBid(context, await readEvidence(context, 1n), "100"))(
+      "says nothing in the portal, which has no memory",
+      {},
+      "",
+    );
+  });
+});

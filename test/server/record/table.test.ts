@@ -1,0 +1,278 @@
+import { expect } from "chai";
+
+import type { Hex } from "../../../server/protocol/bytes.ts";
+import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
+import { emptyMeter, type Meter } from "../../../server/protocol/telemetry/meter.ts";
+import { FLAG_SEALED, FLAG_SM_UNKNOWN } from "../../../server/protocol/telemetry/reading.ts";
+import { addHour, addLater, findRoot, indexList, openSums } from "../../../server/readmodel/record/sums.ts";
+import {
+  describeRecord,
+  findLastEpoch,
+  listRows,
+  placeGpus,
+  rankByDowntime,
+  rankGpu,
+  splitByMonth,
+  summarise,
+} from "../../../server/readmodel/record/table.ts";
+import type { RootRow } from "../../../server/readmodel/registry/boardSearch.ts";
+
+// A GPU's life has a letter for each hour, from hour 0 on. `?` is an hour whose readings are missing, and a space one in
+// which the list lacks the GPU. In an hour of work it is active for half the time, and uses 500 Wh.
+
+const IDLE = { availableSec: 0n, allocatedSec: 0n, smActiveMilliSec: 0n, curtailedSec: 0n, energyEndMJ: 0n };
+const WORKING = {
+  availableSec: 3_600n,
+  allocatedSec: 3_000n,
+  smActiveMilliSec: 1_800_000n,
+  energyEndMJ: 1_800_000_000n,
+};
+const HOURS: Record<string, object | undefined> = {
+  w: WORKING,
+  h: { ...WORKING, availableSec: 1_800n },
+  c: { curtailedSec: 3_600n },
+  d: {},
+  "-": undefined, // no reading
+  s: { availableSec: 3_600n, flagsBitmap: FLAG_SEALED },
+  u: { availableSec: 3_600n, flagsBitmap: FLAG_SM_UNKNOWN },
+};
+const nameGpu = (place: number) => `GPU-8A3C51DE-07B2-4F96-BD14-${String(place).padStart(12, "0")}`;
+const findPlace = (deviceId: string) =>
+  Array.from({ length: 20 }, (_, place) => identityAnchor(nameGpu(place))).indexOf(deviceId as Hex);
+const makeRoot = (fromAt: number, untilAt: number | null, isRetired = false) =>
+  ({ fromAt: BigInt(fromAt), untilAt: untilAt === null ? null : BigInt(untilAt), isRetired }) as RootRow;
+
+/** Adds some hours of these lives. A host has two GPUs, and the site uses half as much again as they do. */
+function addUp(lives: readonly string[], fromEpoch = 0, toEpoch = lives[0]!.length - 1) {
+  const sums = openSums();
+  const listAt = (epoch: number) => lives.flatMap((life, place) => (life[epoch] === " " ? [] : [place]));
+  for (let epoch = fromEpoch; epoch <= toEpoch; epoch++) {
+    let listedEpoch = epoch;
+    while (listedEpoch > 0 && listAt(listedEpoch - 1).join() === listAt(epoch).join()) listedEpoch--;
+    const devices = listAt(epoch).map((place) => ({ name: nameGpu(place), nodeId: BigInt(1 + (place >> 1)) }));
+    const rows = listAt(epoch).flatMap((place) => {
+      const [hour, deviceId] = [HOURS[lives[place]![epoch]!], identityAnchor(nameGpu(place))];
+      const row = { deviceIndex: 0, deviceId, energyStartMJ: 0n, workUnits: 0n, flagsBitmap: 0, droppedCount: 0 };
+      return hour === undefined ? [] : [[deviceId, { ...row, ...IDLE, ...hour }] as const];
+    });
+    const gpuEnergyWh = 500n * BigInt(rows.filter(([, row]) => row.energyEndMJ > 0n).length);
+    addHour(sums, {
+      epoch,
+      priorEpoch: epoch - 1,
+      growth: { ...emptyMeter(1n), gpuEnergyWh, facilityEnergyWh: (gpuEnergyWh * 3n) / 2n },
+      listedAt: (listedEpoch + 1) * 3_600,
+      list: indexList(devices, BigInt(devices.length)),
+      rows: lives.some((life) => life[epoch] === "?") ? undefined : new Map(rows),
+    });
+  }
+  return sums;
+}
+
+const placeLives = (...lives: string[]) => placeGpus(addUp(lives).gpus, []);
+const readRow = (life: string) => listRows(placeLives(life)[0]!, addUp([life]).gaps, [])[0]!;
+const summariseLives = (lives: string[], growth: Partial<Meter> = {}) =>
+  summarise(placeLives(...lives), { ...emptyMeter(1n), ...growth }, 1);
+
+describe("a GPU's row of the service record", () => {
+  it("owes no service while it is curtailed or unknown", () => {
+    const { service, unknownHourCount } = readRow("wwhc-??");
+    expect(service).to.include({ owedSec: "14400", availableSec: "9000", downSec: "5400", availabilityBps: 6_250 });
+    expect(unknownHourCount).to.equal(2);
+    expect(readRow("??")).to.include({ service: null, isSealed: false, load: null });
+  });
+
+  it("bears its part of the site's energy", () => {
+    const load = { allocatedSec: "6000", activeSec: "3600", energyWh: "1000", activeGpuHoursPerMWh: "666" };
+    expect(readRow("wdw")).to.deep.include({ isSealed: false, load });
+  });
+
+  it("has no figure that was not measured, and no load that is sealed", () => {
+    const unknown = { allocatedSec: "0", activeSec: null, energyWh: null, activeGpuHoursPerMWh: null };
+    expect(readRow("uu").load).to.deep.equal(unknown);
+    expect(readRow("ws")).to.include({ isSealed: true, load: null });
+  });
+
+  for (const [title, life, expected] of [
+    ["none in hours with some service", "whc", null],
+    ["the longest", "dwdd-wd", { fromEpoch: "2", hourCount: 3, deviceIndex: 0, hasReading: true }],
+    ["the earlier of two equal ones", "w-dwdd", { fromEpoch: "1", hourCount: 2, deviceIndex: 0, hasReading: false }],
+    ["none across an unknown hour", "d?dd", { fromEpoch: "2", hourCount: 2, deviceIndex: 0, hasReading: true }],
+  ] as const)
+    it(`names as its outage ${title}`, () => expect(readRow(life).service!.longestOutage).to.deep.equal(expected));
+
+  it("is the same wherever its hours are split", () => {
+    const lives = ["ddwdddwd", "wdwdd-dw", "ddddd   ", "     dwd", "dwwwwddd"];
+    for (let first = 1; first < 7; first++)
+      for (let second = first + 1; second < 8; second++) {
+        const [{ gpus }, later] = [addUp(lives, 0, first - 1), addUp(lives, first, second - 1).gpus];
+        addLater(later, addUp(lives, second).gpus);
+        addLater(gpus, later);
+        expect(gpus, `${first} and ${second}`).to.deep.equal(addUp(lives).gpus);
+      }
+  });
+
+  it("has only its own unknown hours if it was swapped, and its newest place", () => {
+    const { gpus, gaps } = addUp(["w??   ", "www??w", "   ??w"]);
+    expect(gaps).to.deep.equal([{ fromEpoch: 1, toEpoch: 4 }]);
+    const rows = placeGpus(gpus, [makeRoot(3_600, 14_400), makeRoot(14_400, null)]).map(
+      (gpu) => listRows(gpu, gaps, [])[0]!,
+    );
+    expect(rows.map((row) => [row.deviceIndex, row.untilAt, row.isReplacement, row.unknownHourCount])).to.deep.equal([
+      [0, "14400", false, 2],
+      [0, null, false, 4],
+      [1, null, true, 2],
+    ]);
+  });
+
+  it("is followed by the months that have service or unknown hours", () => {
+    const lives = ["wd??  "];
+    const months = [0, 2, 4].map((fromEpoch) => {
+      const toEpoch = fromEpoch + 1;
+      return { month: `from ${fromEpoch}`, fromEpoch, toEpoch, gpus: addUp(lives, fromEpoch, toEpoch).gpus };
+    });
+    const rows = listRows(placeLives(...lives)[0]!, addUp(lives).gaps, months);
+    expect(
+      rows.map(({ month, service, unknownHourCount }) => [month, service?.downSec, unknownHourCount]),
+    ).to.deep.equal([
+      [null, "3600", 2],
+      ["from 0", "3600", 0],
+      ["from 2", undefined, 2],
+    ]);
+  });
+
+  it("is ranked by what it shows", () => {
+    const [open, sealed] = placeLives("wwddw", "sssss").map(({ sums }) => rankGpu(sums));
+    expect(open).to.include({
+      down: 7_200,
+      available: 10_800,
+      outage: 2,
+      active: 5_400,
+      energy: 1_500,
+      efficiency: 666,
+    });
+    expect(sealed).to.deep.equal({
+      down: 0,
+      index: -1,
+      available: 18_000,
+      outage: 0,
+      active: null,
+      energy: null,
+      efficiency: null,
+    });
+    const ranked = rankByDowntime(placeLives("  ?", "ww?", "ww?", "dh?", "wd?").toReversed());
+    expect(ranked.map(({ deviceId }) => findPlace(deviceId))).to.deep.equal([3, 4, 1, 2, 0]);
+  });
+});
+
+describe("the summary of a service record", () => {
+  it("calls a GPU one of the worst above twice the average downtime, and only with an outage", () => {
+    const countBands = (...lives: string[]) =>
+      Object.values(summariseLives(lives).downtime).map(({ gpuCount }) => gpuCount);
+    expect(countBands("dd", "ww")).to.deep.equal([1, 1, 0]);
+    expect(countBands("hh", "ww", "ww")).to.deep.equal([3, 0, 0]);
+    expect(summariseLives(["ddd", "dww", "dhw", "hww", "www"]).downtime).to.deep.equal({
+      none: { gpuCount: 2, leastDownSec: "0", mostDownSec: "1800" },
+      some: { gpuCount: 2, leastDownSec: "3600", mostDownSec: "5400" },
+      worst: { gpuCount: 1, leastDownSec: "10800", mostDownSec: "10800" },
+    });
+  });
+
+  it("adds up the GPUs, and names the longest outage of all", () => {
+    const { total, ...rest } = summariseLives(["wwd", "wdd", "udd", "uuu"]);
+    expect(total.service).to.deep.include({
+      downSec: "18000",
+      longestOutage: { fromEpoch: "1", hourCount: 2, deviceIndex: 1, hasReading: true },
+    });
+    expect(total.load).to.include({ activeSec: "5400", energyWh: "1500", activeGpuHoursPerMWh: "666" });
+    expect(rest).to.include({
+      gpuCount: 4,
+      replacedCount: 0,
+      hostCount: 2,
+      leastActiveSec: "1800",
+      mostActiveSec: "3600",
+    });
+  });
+
+  it("shows no load if one GPU is sealed, and no zero for what a meter may not have measured", () => {
+    const sealed = summariseLives(["w", "s"], { availableGpuSec: 7_200n });
+    expect(sealed).to.deep.include({
+      meter: { availableSec: "7200", load: null },
+      leastActiveSec: null,
+      isSameAsMeter: true,
+    });
+    const load = { allocatedSec: "0", activeSec: null, energyWh: null, activeGpuHoursPerMWh: null };
+    expect(summariseLives(["u"]).meter!.load).to.deep.equal(load);
+    expect(summariseLives(["?"])).to.include({ meter: null, isSameAsMeter: null, gpuCount: 1, hostCount: 0 });
+  });
+
+  it("allows the meter one carried unit of load for each run of hours, and none of service", () => {
+    const exact = { availableGpuSec: 3_600n, allocatedGpuSec: 3_000n, smActiveGpuSec: 1_800n, gpuEnergyWh: 500n };
+    const isSame = (changes: Partial<Meter>) => summariseLives(["w"], { ...exact, ...changes }).isSameAsMeter;
+    expect([isSame({}), isSame({ smActiveGpuSec: 1_801n, gpuEnergyWh: 499n })]).to.deep.equal([true, true]);
+    for (const changes of [
+      { availableGpuSec: 3_601n },
+      { allocatedGpuSec: 3_001n },
+      { smActiveGpuSec: 1_802n },
+      { gpuEnergyWh: 502n },
+    ])
+      expect(isSame(changes), Object.keys(changes)[0]).to.equal(false);
+  });
+
+  it("shows the six hosts with the most downtime, and says whose GPUs were down together", () => {
+    const lives = ["www", "www", "dww", "wwd", "wdd", "wdd", "www", "www", "www", "www", "www", "www", "wdw"];
+    const { hosts, hostCount } = summarise(placeLives(...lives).toReversed(), emptyMeter(1n), 1);
+    expect(hostCount).to.equal(7);
+    expect(
+      hosts.map((host) => [host.nodeId, host.downSec, host.longestOutageHourCount, host.isDownTogether]),
+    ).to.deep.equal([
+      ["3", "14400", 2, true],
+      ["2", "7200", 1, false],
+      ["7", "3600", 1, false],
+      ["1", "0", 0, false],
+      ["4", "0", 0, false],
+      ["5", "0", 0, false],
+    ]);
+    const shown = [hosts[0]!, hosts[3]!].flatMap(({ gpus }) => gpus);
+    expect(shown.map(({ deviceIndex, hasOutage, isWorst }) => `${deviceIndex} ${hasOutage} ${isWorst}`)).to.deep.equal([
+      "4 true true",
+      "5 true true",
+      "0 false false",
+      "1 false false",
+    ]);
+  });
+
+  it("counts the GPUs that were taken out, and the unknown hours", () => {
+    const gpus = placeGpus(addUp(["w ", "ww", " w"]).gpus, [makeRoot(3_600, 7_200)]);
+    const gap = { month: "1970-01", fromEpoch: 2, toEpoch: 4, isPending: true };
+    const record = describeRecord(1n, { fromEpoch: 0, toEpoch: 4 }, [gap], summarise(gpus, emptyMeter(1n), 1));
+    expect(record).to.include({ fromEpoch: "0", toEpoch: "4", gpuCount: 3, replacedCount: 1 });
+    expect(record.total.unknownHourCount).to.equal(3);
+  });
+});
+
+describe("the hours of a service record", () => {
+  it("are split at the end of each month", () => {
+    expect(splitByMonth({ fromEpoch: 743, toEpoch: 1_416 }).map((one) => Object.values(one).join(" "))).to.deep.equal([
+      "1970-01 743 743",
+      "1970-02 744 1415",
+      "1970-03 1416 1416",
+    ]);
+  });
+
+  it("end with the last whole Final day, or the last hour before a retirement", () => {
+    expect([46n, 47n].map((finalEpoch) => findLastEpoch([makeRoot(0, null)], finalEpoch))).to.deep.equal([23, 47]);
+    expect([7_200, 7_201].map((at) => findLastEpoch([makeRoot(0, at, true)], 47n))).to.deep.equal([0, 1]);
+  });
+
+  it("follow the list that is in force at their end", () => {
+    const roots = [makeRoot(3_601, 10_800), makeRoot(10_800, 18_000, true)];
+    const places = [0n, 1n, 2n, 3n, 4n].map((epoch) => roots.indexOf(findRoot(roots, epoch)!));
+    expect(places).to.deep.equal([-1, 0, 1, 1, -1]);
+  });
+
+  it("are unknown by a list with a GPU twice, or of another length", () => {
+    const [one, other] = [0, 1].map((place) => ({ name: nameGpu(place), nodeId: 1n }));
+    const lists = [indexList([one!, one!], 1n), indexList([one!, one!], 2n), indexList([one!, other!], 3n)];
+    expect(lists).to.deep.equal([undefined, undefined, undefined]);
+  });
+});

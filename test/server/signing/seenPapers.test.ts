@@ -1,0 +1,123 @@
+import { ZeroHash, id } from "ethers";
+
+import type { ActionContext } from "../../../server/actions/action.ts";
+import type { Text } from "../../../server/actions/figures.ts";
+import {
+  checkDraftOfLot,
+  markWithdrawn,
+  rememberDraft,
+  rememberSignature,
+} from "../../../server/actions/operator/seenDrafts.ts";
+import {
+  bindApplication,
+  compareLots,
+  demandShownLots,
+  rememberLots,
+  rememberSubmission,
+  warnIfUnread,
+} from "../../../server/actions/sponsor/seenApplications.ts";
+import type { Application } from "../../../server/schemas/applications.ts";
+import { termsFromFields, USUAL as USUAL_FIELDS } from "../../../server/wording/draftFields.ts";
+import { DAY, NOW, at, casesOf, openMemory, outlineOf, type Answers } from "../../worlds/scripted.ts";
+
+type Command = (context: ActionContext) => unknown;
+
+/** Runs commands on one machine. The outcome is that of the last. */
+function check(title: string, commands: Command[], expected: string, changes: Answers = {}) {
+  casesOf({ "leases.leaseByTerms": 0n }, async ({ context }) => {
+    const machine = { ...context, memory: openMemory() };
+    let warnings;
+    for (const command of commands) warnings = (await command(machine)) as Text[] | undefined;
+    return outlineOf({ warnings: warnings ?? [] }, { unseen: /nothing to compare/, moved: /were 1,2 on this machine/ });
+  })(title, changes, expected);
+}
+const CHANGED = "Seen_Changed";
+
+describe("the draft that a lot stands for", () => {
+  function makeDraft(baseRent: string, lotId = "1") {
+    const terms = termsFromFields(
+      { ...USUAL_FIELDS, lotId, lessee: at("me"), startDay: "2026-01-01", months: "12", baseRent },
+      { payee: at("operator"), asset: at("asset"), indexSource: at("index"), assetDecimalCount: 6, salt: ZeroHash },
+    );
+    if (Array.isArray(terms)) throw new Error(JSON.stringify(terms));
+    return { draftId: id(`${baseRent} ${lotId}`), terms: { ...terms, startAt: String(NOW) } };
+  }
+  const using =
+    (command: (context: ActionContext, draft: ReturnType<typeof makeDraft>) => unknown) =>
+    (...given: Parameters<typeof makeDraft>): Command =>
+    (context) =>
+      command(context, makeDraft(...given));
+  const [make, sign, withdraw, open] = [
+    using(rememberDraft),
+    using(rememberSignature),
+    using(markWithdrawn),
+    using(checkDraftOfLot),
+  ];
+
+  check("is unknown at first", [open("1")], "unseen");
+  check("is any that was made", [make("1"), make("2"), open("1")], "");
+  check("is no other", [make("1"), open("2")], CHANGED);
+  check("binds no other lot", [make("1"), open("2", "2")], "unseen");
+  check("binds no longer once it is opened", [make("1"), open("2")], "unseen", { "leases.leaseByTerms": 1n });
+  check("still binds if its lessee has voided it", [make("1"), open("2")], CHANGED, {
+    "leases.leaseByTerms": 2n ** 64n - 1n,
+  });
+  check("still binds its maker after its first day", [make("1"), open("2")], CHANGED, { nowAt: NOW + DAY });
+  check("binds its signer to the end of that day", [sign("1"), open("2")], CHANGED, { nowAt: NOW + DAY - 1n });
+  check("does not afterwards", [sign("1"), open("2")], "unseen", { nowAt: NOW + DAY });
+  check("is not one that was withdrawn", [make("1"), withdraw("1"), open("1")], CHANGED);
+  check("stays one that was not", [make("1"), make("2"), withdraw("2"), open("1")], "");
+});
+
+describe("the application that an id stands for", () => {
+  const parties = {
+    asset: at("asset"),
+    sponsor: at("me"),
+    operator: at("operator"),
+    lessees: [at("lessee")],
+    payees: [],
+  };
+  const USUAL = { applicationId: "1", title: "Deal", deal: "{}", submittedAt: "5", lotIds: ["1", "2"], ...parties };
+  const using =
+    (command: (context: ActionContext, application: Application) => unknown) =>
+    (changes: object = {}): Command =>
+    (context) =>
+      command(context, { ...USUAL, ...changes } as unknown as Application);
+  const [submit, read, compare, approve] = [
+    using(rememberSubmission),
+    using(bindApplication),
+    using(compareLots),
+    using(demandShownLots),
+  ];
+  const name = using((context, { applicationId, lotIds }) => rememberLots(context, applicationId, lotIds));
+  const warn: Command = (context) => warnIfUnread(context, "1");
+  const [other, otherLots] = [at("other"), { lotIds: ["1", "3"] }];
+
+  check("is unknown at first", [warn], "unseen");
+  check("is the one that was first read", [read(), read(), warn], "");
+  for (const [field, value] of Object.entries({
+    title: "Other",
+    deal: "{ }",
+    dealRules: 1,
+    asset: other,
+    sponsor: other,
+    operator: other,
+    lessees: [],
+    payees: [other],
+    submittedAt: "6",
+  }))
+    check(`is refused if its field ${field} has changed`, [read(), read({ [field]: value })], CHANGED);
+  check("is the same with other lots", [submit(), read(otherLots)], "");
+  check("binds no other id", [submit(), read({ applicationId: "2", title: "Other" })], "");
+  check("is replaced by a submission", [read(), submit({ title: "Other" }), read()], CHANGED);
+
+  check("has the lots that were first shown", [compare({ lotIds: [] }), compare(), compare(), approve()], "");
+  check("warns of others", [compare(), compare(otherLots)], "moved");
+  check(
+    "refuses to approve others, also after that warning",
+    [compare(), compare(otherLots), approve(otherLots)],
+    CHANGED,
+  );
+  check("has only the lots that were named last", [name(), name(otherLots), approve()], CHANGED);
+  check("has no lots after a submission", [name(), submit(), approve(otherLots)], "");
+});
