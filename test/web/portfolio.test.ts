@@ -5,6 +5,7 @@ import type { Portfolio, PortfolioTotal } from "../../server/schemas/money.ts";
 import {
   earningsOf,
   equityPayments,
+  isNothing,
   keepNextYear,
   knownSum,
   ownPayments,
@@ -14,13 +15,60 @@ import {
   sumPayments,
   type Payment,
 } from "../../web/pages/portfolio/figures.ts";
-import type { Books } from "../../web/pages/portfolio/holdings.ts";
-import { listTasks } from "../../web/pages/portfolio/tasks.ts";
+import { findMarket, listTranches, listVaults, type Books } from "../../web/pages/portfolio/holdings.ts";
+import { listTasks, measureLoan } from "../../web/pages/portfolio/tasks.ts";
 
 describe("a portfolio's net value", () => {
   it("adds the cash, and is unknown without it or without a price", () => {
     expect(knownSum(["387782", 600_000n], 2)).to.equal(987_782n);
     expect([knownSum(["387782", undefined], 2), knownSum([null, 600_000n], 2)]).to.deep.equal([null, null]);
+  });
+});
+
+describe("a portfolio's holdings", () => {
+  const position = { facility: "f", token: "t", shares: "1", postedShares: "0", claimableAssets: "0" };
+  const markets = ["u", "t"].map((token) => ({ id: `of ${token}`, params: { collateralToken: token } }));
+  /** The money that is ready in the listed tranches. Without changes, the tranche is repaid. */
+  const listReady = (changed: object, loans: object[] = [], state = "Closed") => {
+    const portfolio = { positions: [{ ...position, valueAssets: "0", lossAssets: "0", ...changed }], loans };
+    const books = { portfolio, markets, facilities: [{ address: "f", state }] };
+    return listTranches(books as unknown as Books).map(({ readyAssets }) => readyAssets);
+  };
+  const [own, other] = [
+    { marketId: "of t", incomeAssets: "4" },
+    { marketId: "of u", incomeAssets: "50" },
+  ];
+
+  it("leave out a tranche that is repaid or sold, unless its money waits", () => {
+    expect([listReady({}), listReady({}, [other]), listReady({ shares: "0" }, [], "Performing")].flat()).to.deep.equal(
+      [],
+    );
+    expect(listReady({ claimableAssets: "3" })).to.deep.equal([3n]);
+  });
+
+  it("keep one that runs, has a value, may get a recovery or is still pledged", () => {
+    const kept = [
+      listReady({}, [], "Performing"),
+      listReady({ valueAssets: "1" }),
+      listReady({ lossAssets: "1" }),
+      listReady({}, [{ ...own, incomeAssets: "0" }]),
+    ];
+    expect(kept.flat()).to.deep.equal([0n, 0n, 0n, 0n]);
+  });
+
+  it("add the payments of a tranche's own pledged shares, and find a loan's own market", () => {
+    expect(listReady({ claimableAssets: "3" }, [other, own])).to.deep.equal([7n]);
+    expect(findMarket({ markets } as unknown as Books, own as never)).to.equal(markets[1]);
+  });
+
+  it("have a vault with shares, a request or money to claim", () => {
+    const none = { shares: "0", queuedShares: "0", claimableAssets: "0" };
+    const otherVaults = Object.keys(none).map((name) => ({ ...none, [name]: "1" }));
+    expect(listVaults({ portfolio: { vault: none, otherVaults } } as Books)).to.deep.equal(otherVaults);
+  });
+
+  it("take less than a cent for nothing, but not an unknown amount", () => {
+    expect(["4", "10", null].map((assets) => isNothing(assets, 3))).to.deep.equal([true, false, false]);
   });
 });
 
@@ -145,6 +193,25 @@ describe("a portfolio's tasks", () => {
     );
     expect(states).to.deep.equal(["", "near", "tight", "over", "over", "unpriced"]);
     expect(tasks({ loan: { healthWad: null, borrowAssets: "0" } })).to.deep.equal([]);
+  });
+
+  it("have a loan's loan to value only with a price and its market", () => {
+    const market = { params: { lltv: health(50) } } as never;
+    const measure = (healthWad: string | null, of = market) => measureLoan({ healthWad } as never, of);
+    expect([measure(health(125)), measure(null), measureLoan({} as never, undefined)]).to.deep.equal([
+      4_000,
+      null,
+      null,
+    ]);
+    expect(tasks({ loan: { healthWad: health(100) } }), "at the limit").to.deep.equal(["tight"]);
+  });
+
+  it("have no trouble and no old price of a closed facility, or of shares that were sold", () => {
+    const [position, arrears] = [{ valueState: "Stale" }, {}];
+    expect(tasks({ position, facility: { arrears, state: "Closed" } })).to.deep.equal([]);
+    expect(
+      tasks({ position: { ...position, shares: "0", claimableAssets: "1" }, facility: { arrears } }),
+    ).to.deep.equal([]);
   });
 
   it("have a facility in trouble for its holders, its lenders and the holders of its vault, and for nobody else", () => {

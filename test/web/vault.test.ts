@@ -1,7 +1,7 @@
 import { expect } from "chai";
 
 import { placePrices } from "../../web/pages/vault/priceLines.ts";
-import { cutToTwoDigits, findRoundAmount, listMarks } from "../../web/pages/vault/waits.ts";
+import { cutToTwoDigits, findRoundAmount, isSoon, listMarks } from "../../web/pages/vault/waits.ts";
 
 /** Prices of one day after the other, in ten-thousandths. */
 const place = (...prices: (number | null)[]) =>
@@ -38,6 +38,15 @@ describe("the vault's page", () => {
   it("rounds its examples, and never rounds up what can be paid", () => {
     expect([22_024n, 110_121n, 480n, 9_000n].map(findRoundAmount)).to.deep.equal([25_000n, 100_000n, 500n, 10_000n]);
     expect([5_599n, 7n].map(cutToTwoDigits)).to.deep.equal([5_500n, 7n]);
+  });
+
+  it("takes the next round amount from 1.6, 3.6 and 7.1 on", () => {
+    expect([159n, 160n, 359n, 360n, 709n, 710n].map(findRoundAmount).join()).to.equal("100,250,250,500,500,1000");
+  });
+
+  it("says soon only of cash that is paid within two hours", () => {
+    const judge = (at: bigint, inflowCount: number) => isSoon({ at, inflowCount } as never, { asOfAt: "100" });
+    expect([judge(7_300n, 0), judge(7_301n, 0), judge(101n, 1)]).to.deep.equal([true, false, false]);
   });
 
   it("has a mark for each payment, and at most sixty", () => {

@@ -1,10 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect } from "chai";
 import { Command } from "commander";
-import { build } from "vite";
 
 import { defineAction, stepOf, type Action, type Call } from "../../../server/actions/action.ts";
 import { CATALOGUE } from "../../../server/actions/catalogue.ts";
@@ -14,7 +12,7 @@ import { program } from "../../../server/cli/program.ts";
 import { addActions } from "../../../server/cli/verb.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { fund } from "../../../world/seed.ts";
-import { ROOT } from "../../architecture/project.ts";
+import { buildPortal, type Drawing } from "../../web/rendering.ts";
 import { runHere } from "../../worlds/commands.ts";
 import { startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
 
@@ -44,30 +42,12 @@ const tip = defineAction({
 
 /** The portal's form and dialog plan, built for Node. */
 const PORTAL = `
-import { MantineProvider } from "@mantine/core";
-import { QueryClient, QueryClientProvider } from "@tanstack/react-query";
-import { createElement as h } from "react";
-import { renderToStaticMarkup } from "react-dom/server";
-import { DialogPlace } from "/web/components/DialogPlace.tsx";
-import { LanguageProvider } from "/web/language.tsx";
 import { ActionForm } from "/web/action/ActionForm.tsx";
-import { WalletProvider } from "/web/wallet/wallet.tsx";
 export { planned } from "/web/action/planned.tsx";
 export { formTexts } from "/web/action/formTexts.ts";
-export function html(node, language) {
-  const kept = { getItem: (key) => (key === "rackbond.language" ? language : null) };
-  Object.defineProperty(globalThis, "localStorage", { value: kept, configurable: true });
-  const page = h(LanguageProvider, {}, h(WalletProvider, {}, h(DialogPlace, {}, node)));
-  try {
-    return renderToStaticMarkup(h(MantineProvider, {}, h(QueryClientProvider, { client: new QueryClient() }, page)));
-  } finally {
-    delete globalThis.localStorage;
-  }
-}
 export const form = (action) => h(ActionForm, { action });`;
 
-interface Portal {
-  html(node: unknown, language: string): string;
+interface Portal extends Drawing {
   form(action: Action): unknown;
   formTexts(fields: object, typed: object, locale: string): Record<string, string> | undefined;
   planned(
@@ -80,7 +60,6 @@ interface Portal {
 
 describe("an action that is defined once", function () {
   this.timeout(120_000);
-  const outDir = mkdtempSync(join(tmpdir(), "rackbond-form-"));
   let world: RunningWorld;
   let portal: Portal;
   let receiver: string;
@@ -91,31 +70,9 @@ describe("an action that is defined once", function () {
     receiver = cast.usher.address;
     writeFileSync(join(world.folder, "deployment.json"), JSON.stringify(deployment));
     await fund({ provider, addresses: deployment.addresses }, cast.saver, deployment.addresses.vault, 5_000n * USD);
-    await build({
-      configFile: false,
-      root: ROOT,
-      logLevel: "error",
-      plugins: [
-        {
-          name: "entry",
-          resolveId: (id) => (id === "portal" ? id : null),
-          load: (id) => (id === "portal" ? PORTAL : null),
-        },
-      ],
-      ssr: { noExternal: true },
-      build: {
-        ssr: true,
-        rolldownOptions: { input: "portal", output: { entryFileNames: "portal.mjs", chunkFileNames: "[hash].mjs" } },
-        outDir,
-        emptyOutDir: true,
-      },
-    });
-    portal = (await import(join(outDir, "portal.mjs"))) as Portal;
+    portal = await buildPortal<Portal>(PORTAL);
   });
-  after(async () => {
-    rmSync(outDir, { recursive: true, force: true });
-    await world.stop();
-  });
+  after(() => world.stop());
 
   const cashOf = (account: string) => {
     const { addresses } = world.deployment;

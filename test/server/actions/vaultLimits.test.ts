@@ -1,5 +1,13 @@
 import { buyClaim } from "../../../server/actions/vault/vaultClaim.ts";
-import { cancelRedemption, deposit, redeem, redeemPlan, take } from "../../../server/actions/vault/vault.ts";
+import {
+  cancelRedemption,
+  deposit,
+  readLaterShares,
+  redeem,
+  redeemPlan,
+  requestsOf,
+  take,
+} from "../../../server/actions/vault/vault.ts";
 import { time, type Text } from "../../../server/actions/figures.ts";
 import { RAY } from "../../../server/protocol/units.ts";
 import {
@@ -145,6 +153,17 @@ describe("the limits of a vault's preview", () => {
       `${ASKED}, doubt`,
     );
 
+    const checkPaid = casesOf(usual, async ({ context, answers }) => {
+      const plan = await redeemPlan(context, undefined, () => Promise.resolve(answers["paidAt"] as bigint));
+      return [
+        (plan.preview!["paidInFullAt"] as bigint) - NOW,
+        ...outlineOf({ warnings: plan.warnings! }, { assumes: /assumes that all rent/ }),
+      ];
+    });
+    checkPaid("expects no payment before the earliest", { paidAt: NOW }, "3600");
+    checkPaid("assumes nothing of cash that is there", { paidAt: NOW + 2n * HOUR }, "7200");
+    checkPaid("says what a later date assumes", { paidAt: NOW + 2n * HOUR + 1n }, "7201, assumes");
+
     const checkEstimate = casesOf(usual, async ({ context }) => {
       const { effects, steps } = await redeem.plan(context, {});
       return [steps.length, (effects.at(-1)!.after as Text).en];
@@ -172,6 +191,19 @@ describe("the limits of a vault's preview", () => {
       "vault.claimableRedeemRequest": 0n,
       "vault.maxWithdraw": 9n,
     };
+    const batches = {
+      "vault.batch": (batchId: bigint) => ({ openedAt: batchId > 4n ? 0n : NOW, heldShares: 10n ** batchId }),
+    };
+    const checkLater = casesOf({ ...usual, ...batches }, async ({ context }) =>
+      readLaterShares(context, await requestsOf(context)),
+    );
+    checkLater("counts the batches behind one that waits", {}, "11100");
+    checkLater(
+      "counts them from the last that waits",
+      { "vault.pendingRedeemRequest": by({ 1: 5n, 3: 5n }, 0n) },
+      "10000",
+    );
+    checkLater("counts none if none waits", { "vault.pendingRedeemRequest": 0n }, "0");
     const check = casesOf(usual, async ({ context, answers }) => {
       const plan = await cancelRedemption.plan(context, { request: answers["request"] as bigint });
       return [...outlineOf(plan), ...previewOf(plan)];

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { boundLease, committedMonthCount, committedRent } from "../../../server/model/committedRent.ts";
 import { committedText } from "../../../server/model/committedWords.ts";
-import { cheapExitsOf, earlyExitOf } from "../../../server/model/earlyExit.ts";
+import { cheapExitsOf, classOwedAtExit, earlyExitOf } from "../../../server/model/earlyExit.ts";
 import { leaseRents } from "../../../server/model/financing/rents.ts";
 import { leaseEndAt, openLease, terminate } from "../../../server/model/lease.ts";
 import { dayText } from "../../../server/model/risk/figureWords.ts";
@@ -191,5 +191,23 @@ describe("a facility's early exit", () => {
   it("names the lease that saves most by leaving, and counts the others", () => {
     const small = lease({ minPeriodCount: 6 }, { leaseId: "2", baseRentAssets: "100" });
     expect(exitOf([small, lease(), lease({ minPeriodCount: 36 })])).to.include({ leaseId: "1", leaseCount: 2 });
+  });
+
+  it("deducts its fee from what a lease saves", () => {
+    const dear = lease({ terminationFeeAssets: "500" }, { leaseId: "2", baseRentAssets: "12400" });
+    expect(exitOf([dear, lease()])).to.include({ leaseId: "1", leaseCount: 2 });
+  });
+
+  it("takes the scenario's first date from the exit on, or else its last", () => {
+    const course = ["10", "20", "30"].map((at) => ({ at, classOwedAssets: [at] }));
+    expect([10n, 11n, 31n].flatMap((exitAt) => classOwedAtExit(course, exitAt, 0))).to.deep.equal(["10", "20", "30"]);
+  });
+
+  it("adds up the senior tranches, and is unknown if one has no schedule", () => {
+    const owedBeside = (outstandingAssets: string | null) => {
+      const calendar = calendarOf(36).map((date) => ({ ...date, classes: [{ outstandingAssets }, ...date.classes] }));
+      return exitOf([lease()], calendar as CalendarDate[])!.owedAssets;
+    };
+    expect([owedBeside("5"), owedBeside(null)]).to.deep.equal(["24005", null]);
   });
 });

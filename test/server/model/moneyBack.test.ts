@@ -1,6 +1,6 @@
 import { expect } from "chai";
 
-import { estimateMoneyBack, type AskedShares } from "../../../server/model/moneyBack.ts";
+import { convertToAssets, estimateMoneyBack, type AskedShares } from "../../../server/model/moneyBack.ts";
 import { DAY_SEC, HOUR_SEC, YEAR_SEC } from "../../../server/protocol/seconds.ts";
 import type { Vault } from "../../../server/schemas/exchange.ts";
 import type { VaultOutlook } from "../../../server/schemas/vaultOutlook.ts";
@@ -59,6 +59,36 @@ describe("the time at which the vault pays a request in full", () => {
     expect(back).to.include({ inflowCount: 1, assets: 12_100n });
     expect(Number(back.spareAssets)).to.be.closeTo(6_600, 1);
     expect(Number(back.roomAssets)).to.be.closeTo(6_000, 1);
+  });
+
+  it("leaves of the cash what the queue does not need", () => {
+    expect(estimate(300n)).to.include({ inflowCount: 0, assets: 1_000n, spareAssets: 700n, roomAssets: 700n });
+    expect(convertToAssets({ ...VAULT, totalShares: "0" }, 1n), "an empty vault").to.equal(0n);
+  });
+
+  it("leaves of a later payment what the shares that stay have earned, at any date", () => {
+    for (const nowAt of [0, 50 * YEAR_SEC]) {
+      const inflows = OUTLOOK.inflows.map((one) => ({ ...one, dueAt: String(nowAt + Number(one.dueAt)) }));
+      const back = estimate(17_000n, {}, { asOfAt: String(nowAt), inflows });
+      if (typeof back === "string") throw new Error(back);
+      // 5,000 stay for two years.
+      expect(Number(back.spareAssets)).to.be.closeTo(6_050, 1);
+    }
+  });
+
+  it("keeps a waiting batch's hour and steps, which a new request begins again", () => {
+    const steps = { leastWad: "0", stepCount: 1, neededStepCount: 3, nextStepAt: "500" };
+    const queue = { pendingShares: "1", fillableAt: "60" };
+    const times = [queue, { ...queue, steps }, { ...queue, steps: { ...steps, nextStepAt: null } }].map((vault) => [
+      findTime({ laterShares: 0n }, vault),
+      findTime(1n, vault),
+    ]);
+    expect(times).to.deep.equal([
+      [60, HOUR_SEC],
+      [500 + DAY_SEC, HOUR_SEC + 2 * DAY_SEC],
+      [60 + DAY_SEC, HOUR_SEC + 2 * DAY_SEC],
+    ]);
+    expect(findTime({ laterShares: 0n }, { pendingShares: "1" }), "a batch without a time").to.equal(HOUR_SEC);
   });
 
   it("waits for the end of a suspension, and a day for each step after the first", () => {

@@ -1,0 +1,504 @@
+import { expect } from "chai";
+
+import { PRICE_SCALE } from "../../server/model/market.ts";
+import { DAY_SEC, YEAR_SEC } from "../../server/protocol/seconds.ts";
+import { WAD } from "../../server/protocol/units.ts";
+import { buildPortal, readText, type Drawing, type KeptAnswers } from "./rendering.ts";
+
+// The figures that the Portfolio and the Vault compute while they are drawn. Their looks are left to test/e2e.
+
+const PARTS = `
+import { InMoney } from "/web/components/Money.tsx";
+import { Answers } from "/web/pages/portfolio/Answers.tsx";
+import { Attention } from "/web/pages/portfolio/Attention.tsx";
+import { PositionsTable } from "/web/pages/portfolio/PositionsTable.tsx";
+import { useComing } from "/web/pages/portfolio/useComing.ts";
+import { HoldingsSection } from "/web/pages/vault/HoldingsSection.tsx";
+import { OwnCard } from "/web/pages/vault/OwnCard.tsx";
+import { PriceSection } from "/web/pages/vault/PriceSection.tsx";
+import { VaultAnswers } from "/web/pages/vault/VaultAnswers.tsx";
+import { useVaultFormatter } from "/web/pages/vault/vaultFormatter.tsx";
+import { WaitsSection } from "/web/pages/vault/WaitsSection.tsx";
+const inVault = (part) => (props) => h(part, { ...props, formatter: useVaultFormatter(props.vault) });
+const parts = {
+  answers: (props) => h(Answers, { ...props, coming: useComing(props.books) }),
+  attention: Attention,
+  positions: PositionsTable,
+  holdings: inVault((props) => h(HoldingsSection, { ...props, holdings: { data: props.holdings } })),
+  own: inVault(OwnCard),
+  price: inVault(PriceSection),
+  vault: inVault(VaultAnswers),
+  waits: inVault(WaitsSection),
+};
+export const make = (name, props) => h(InMoney, { of: { unit: "USD", decimalCount: 6 } }, h(parts[name], props));`;
+
+const NOW = Date.UTC(2027, 0, 1, 12) / 1000;
+const inDays = (dayCount: number) => String(NOW + dayCount * DAY_SEC);
+const usd = (dollars: number) => String(Math.round(dollars * 1e6));
+const wad = (percent: number) => String((WAD * BigInt(percent)) / 100n);
+type Changes = Record<string, object | null | undefined>;
+
+describe("the pages of an account's money", function () {
+  this.timeout(120_000);
+  let portal: Drawing & { make(name: string, props: object): unknown };
+  before(async () => (portal = await buildPortal(PARTS)));
+
+  /** Returns a function that adds a test: the part has each text, and none that begins with "!". */
+  const casesOf =
+    (name: string, describePage: (changes: Changes) => { props: object; answers?: KeptAnswers }) =>
+    (title: string, changes: Changes, ...texts: string[]) =>
+      it(title, () => {
+        const { props, answers } = describePage(changes);
+        const page = readText(portal.html(portal.make(name, props), "en", answers));
+        for (const text of texts)
+          if (text.startsWith("!")) expect(page).not.to.contain(text.slice(1));
+          else expect(page).to.contain(text);
+      });
+
+  // The account has a tenth of a senior tranche, of which it has pledged 600 shares for a loan of 200.
+  function describePortfolio(changes: Changes) {
+    const coin = { asset: "usd", assetSymbol: "USD", assetDecimalCount: 6 };
+    const held = { ...coin, facility: "f", facilityName: "One", token: "t", symbol: "A", classIndex: 0, xirrBps: null };
+    const counts = { shares: usd(400), postedShares: usd(600), frozenShares: "0", unlockAt: null };
+    const worth = { costAssets: usd(1_000), valueAssets: usd(990), valueState: "Usable", exitPriceWad: wad(99) };
+    const position = { ...held, ...counts, ...worth, claimableAssets: usd(10), ...changes["position"] };
+    const debt = { borrowAssets: usd(200), borrowRateBps: 700, collateralShares: usd(600), healthWad: wad(150) };
+    const loan = {
+      ...coin,
+      ...debt,
+      marketId: "m",
+      symbol: "A",
+      supplyAssets: usd(50),
+      incomeAssets: "0",
+      ...changes["loan"],
+    };
+    const inVault = {
+      shares: `70${"0".repeat(12)}`,
+      queuedShares: `10${"0".repeat(12)}`,
+      shareDecimalCount: 12,
+      symbol: "V",
+    };
+    const vaultWorth = { costAssets: usd(96), valueAssets: usd(100), claimableAssets: "0", realisedAssets: "0" };
+    const owned = {
+      classAssets: usd(990),
+      vaultAssets: usd(100),
+      lentAssets: usd(50),
+      claimableAssets: usd(10),
+      cashAssets: usd(7),
+    };
+    const owed = { debtAssets: loan.borrowAssets, facilityDebtAssets: "0", marketInterestAssets: usd(-3) };
+    const of = { ...coin, ...owned, ...owed, ...changes["wealth"] };
+    const portfolio = {
+      asOfAt: String(NOW),
+      positions: [position],
+      totals: [{ ...coin, ...worth, interestAssets: usd(40), realisedAssets: "0", ...changes["total"] }],
+      vault: { ...coin, ...inVault, ...vaultWorth, ...changes["vault"] },
+      loans: [loan],
+      wealth: [of],
+      ...changes["portfolio"],
+    };
+    const classes = [{ kind: "Senior", totalShares: usd(10_000), ...changes["class"] }];
+    const facility = {
+      ...coin,
+      address: "f",
+      name: "One",
+      state: "Performing",
+      arrears: null,
+      unwoundAt: null,
+      classes,
+    };
+    const market = {
+      id: "m",
+      facility: "f",
+      priceScaled: String(PRICE_SCALE),
+      params: { collateralToken: "t", lltv: wad(50) },
+    };
+    const books = {
+      portfolio,
+      facilities: changes["facility"] === null ? [] : [{ ...facility, ...changes["facility"] }],
+      markets: [market],
+    };
+    const pay = (dayCount: number) => ({
+      dueAt: inDays(dayCount),
+      assets: 1_000_000_000n,
+      interestAssets: 100_000_000n,
+      principalAssets: 900_000_000n,
+    });
+    const answers: KeptAnswers = [
+      [["api", "/v1/facilities/f/calendar", 0], ((changes["dayCounts"] ?? [30, 365, 366]) as number[]).map(pay)],
+      [["api", "/v1/facilities/f/outcomes", 0], [{ ...pay(60), interestAssets: 0n, principalAssets: 0n }]],
+      [["scenario", "prospect", "t"], { yieldBps: 1_000, lossBps: 2_000, ...changes["prospect"] }],
+      [["scenario", "prospect", "usd", undefined], { yieldBps: 800, lossBps: 1_000 }],
+      [["scenario", "prospect", "m"], { yieldBps: 400, lossBps: 0 }],
+    ];
+    return { props: { books, of, claimsApart: changes["apart"] !== undefined }, answers };
+  }
+  const NO_DEBT = { loan: { borrowAssets: "0" } };
+  const ON_HARDWARE = {
+    wealth: { facilityDebtAssets: usd(300) },
+    portfolio: {
+      facilityLoans: [{ asset: "usd", facility: "g", facilityName: "Two", owedAssets: usd(300), rateBps: 900 }],
+    },
+  };
+  const IN_ARREARS = { facility: { arrears: { totalAssets: usd(80), sinceAt: inDays(-5) } } };
+
+  describe("in the portfolio's answers", () => {
+    const check = casesOf("answers", describePortfolio);
+    check(
+      "deduct the debt, and leave out the cash",
+      {},
+      "| 950.00 after debt | 3 investments and the money to claim, less 1 loan. Cash in",
+      "| Investments | 1,140.00 | Ready to claim | 10.00 | Debt | −200.00 |",
+    );
+    check(
+      "name no debt for a pledge without a loan",
+      NO_DEBT,
+      "| 1,150.00 in all |",
+      "!Debt",
+      "!After loan",
+      "!costs about",
+    );
+    check(
+      "deduct a loan on hardware too",
+      ON_HARDWARE,
+      "| 650.00 after debt |",
+      "less 2 loans. Your hardware",
+      "Debt | −500.00",
+      "hardware's loan is not counted",
+    );
+    check(
+      "count no investment that has only money to claim",
+      { position: { shares: "0", postedShares: "0" }, vault: { valueAssets: "0" }, loan: { supplyAssets: "0" } },
+      "No investments and the money to claim",
+      "| No payment | Only running",
+    );
+    check(
+      "add up the earnings, and leave out a part that is zero",
+      {},
+      "| +31.00 so far | After loan interest. Repaid principal is not income. A yearly rate appears",
+      "| Interest from tranches | 40.00 | Fall in value | −6.00 | Loan interest, less lending income | −3.00 |",
+    );
+    check(
+      "show a loss as one",
+      { total: { valueAssets: usd(900), xirrBps: -500 } },
+      "| −59.00 so far |",
+      "returned −5.00% a year",
+    );
+    check(
+      "are unknown without a price",
+      { wealth: { classAssets: null }, total: { valueAssets: null } },
+      "| not known no valid price |",
+      "| Investments | not known |",
+      "| not known so far |",
+      "| Change in value | not known |",
+    );
+    check("say why a cost is unknown", { total: { unknownCostShares: "1" } }, "| not known so far | Some shares came");
+    check(
+      "have the account's part of the next payment and of a year, and the cost of its loan",
+      {},
+      "| 100.00 on Jan 31, if the rent is paid | The next 12 months bring 200.00. At today's rate, your loan costs about 14.00 a year.",
+      "| Interest | 10.00 | Principal repaid | 90.00 | Payments left | 3 |",
+    );
+    check(
+      "promise no late payment",
+      { ...IN_ARREARS, dayCounts: [-5] },
+      "| 100.00 due since Dec 27, 2026 | A facility is in arrears",
+    );
+    check(
+      "take the equity's payments from the base case",
+      { class: { kind: "Residual" } },
+      "| 100.00 on Mar 2,",
+      "| Equity, in the base case | 100.00 |",
+    );
+    for (const [state, text] of Object.entries({
+      Raising: "No payment | Payments begin",
+      Enforcement: "not known | No schedule",
+      Refunding: "No payment | Only running",
+      Closed: "No payment | Only running",
+    }))
+      check(`expect no payment in ${state}`, { facility: { state } }, `What comes next? | ${text}`);
+    check("do not take an empty schedule for no payment", { dayCounts: [] }, "| not known | No schedule");
+    check("do not take an unread facility for that", { facility: null }, "| not known | The payments could not");
+  });
+
+  describe("in the portfolio's table", () => {
+    const check = casesOf("positions", describePortfolio);
+    check(
+      "have a row for each holding and debt",
+      {},
+      "| 1,000 shares (A), 600 pledged | 1,000.00 | 990.00 | 0.9900 a share | 10.00% | −20.0% | −198 | Income vault",
+      "| 80 shares (V), 10 in the queue | 96.00 | 100.00 | 1.2500 a share | 8.00% | −10.0% | −10.00 | Deposit or",
+      "| 50.00 | 4.00% | 0.0% | Withdraw | Ready to claim | 10.00 | Your loan | Against",
+      "Loan to value 33.4%, limit 50% | −200.00 | costs 7.00% |",
+    );
+    check(
+      "have the yield and the loss of the account's own money",
+      {},
+      "less debt, which is 940.00 | 950.00 | 10.11% | −22.1% | −208 |",
+      "| Cash in your wallet | 7.00 | Net value, with cash | 957.00 | Debt makes a loss larger",
+    );
+    check(
+      "count a loan on hardware",
+      { ...ON_HARDWARE, ...NO_DEBT },
+      "| −300.00 | costs 9.00% |",
+      "less debt, which is 840.00 | 850.00 |",
+    );
+    check(
+      "keep a pledge without a loan",
+      NO_DEBT,
+      "| Shares pledged without a loan |",
+      "which are 1,140.00 | 1,150.00 | 9.56% |",
+    );
+    check(
+      "have no percentages without own money",
+      { loan: { borrowAssets: usd(1_140), healthWad: wad(99) } },
+      "| Can be liquidated |",
+      "no own money to measure a yield on. | 10.00 | — | — | −208 |",
+    );
+    check(
+      "have no total yield if one is unknown",
+      { prospect: { yieldBps: null, lossBps: null } },
+      "| 950.00 | not known | not known |",
+    );
+    const gifted = { unknownCostShares: "1" };
+    check(
+      "show no cost that is unknown, and no price that is outdated",
+      { position: { ...gifted, valueState: "Stale", frozenShares: usd(5) }, vault: gifted },
+      ", 5 frozen | not known | 990.00 | out of date |",
+      "in the queue | not known | 100.00 |",
+    );
+    check(
+      "show each holding's money, with that of pledged shares",
+      { apart: {}, loan: { incomeAssets: usd(4) }, vault: { claimableAssets: usd(3) } },
+      "600 pledged, 14.00 to claim |",
+      "in the queue, 3.00 to claim |",
+    );
+  });
+
+  describe("in the portfolio's tasks", () => {
+    const check = casesOf("attention", describePortfolio);
+    const REPAY = "Repay with the payments";
+    check("name the money that is ready", {}, "| 10.00 is ready to claim | Payments of One. | Claim all |");
+    check(
+      "offer to repay a calm loan with it",
+      { loan: { incomeAssets: usd(4) } },
+      "4.00 of it comes from the pledged",
+      `| ${REPAY} | Claim all |`,
+    );
+    check(
+      "say how near a loan is to its limit, and what its payments would do",
+      { loan: { borrowAssets: usd(250), healthWad: wad(120), incomeAssets: usd(10) } },
+      `falls by 16.6%. | 41.7% loan to value | 38%: suggested | 50%: limit | ${REPAY} | 10.00 brings it to 40.0% |`,
+      "instead. | Claim all |",
+    );
+    check(
+      "say if they repay it",
+      { loan: { incomeAssets: usd(201), healthWad: wad(99) } },
+      "It is beyond its limit",
+      "They repay it in full",
+    );
+    check(
+      "give no distance without a price",
+      { loan: { healthWad: null } },
+      "may be beyond its limit",
+      "Repay the loan",
+      "!loan to value",
+    );
+    check("name the arrears", IN_ARREARS, "One: In arrears", "behind by 80.00 in all, since Dec 27, 2026");
+    check(
+      "name frozen shares and the day of an old price",
+      { position: { frozenShares: usd(5), valueState: "Stale", valueComputedAt: inDays(-9) } },
+      "pledge 5.00 of your shares",
+      "out of date | The value below is that of Dec 23, 2026",
+    );
+  });
+
+  // A share is worth 1. The vault has 1,000 in cash, and a loan of 21,000 at 10 % that pays 12,100 in each of two years.
+  function describeVault(changes: Changes) {
+    const toShares = (dollars: number) => BigInt(dollars) * 10n ** 12n;
+    const sizes = {
+      totalShares: String(toShares(22_000)),
+      exitAssets: usd(22_000),
+      cashAssets: usd(600),
+      pendingShares: "0",
+    };
+    const vault = {
+      ...sizes,
+      symbol: "V",
+      shareDecimalCount: 12,
+      exitWad: wad(100),
+      isUsable: true,
+      fillableAt: null,
+      ...changes["vault"],
+    };
+    const inflows = [1, 2].map((year) => ({ dueAt: String(NOW + year * YEAR_SEC), assets: usd(12_100) }));
+    const past = { prices: [{ at: inDays(-90), exitWad: wad(80) }], earnings: [] };
+    const outlook = { asOfAt: String(NOW), incomeAssets: usd(400), inflows, ...past, ...changes["outlook"] };
+    const worth = {
+      exitAssets: usd(21_000),
+      entryAssets: usd(21_500),
+      incomeAssets: usd(400),
+      facilityCapAssets: usd(50_000),
+    };
+    const holding = {
+      ...worth,
+      facility: "f",
+      classToken: "t",
+      symbol: "A",
+      shares: usd(21_000),
+      computedAt: "0",
+      isUsable: true,
+    };
+    const tranches = [
+      { classToken: "other", yieldBps: 1, lossBps: 1 },
+      { classToken: "t", yieldBps: 1_000, lossBps: 2_100, maturityAt: null },
+    ];
+    const prospects = {
+      yieldBps: 950,
+      investedYieldBps: 1_000,
+      lossBps: 2_000,
+      downturnBps: 4_000,
+      tranches,
+      ...changes["prospects"],
+    };
+    const shares = {
+      shares: toShares(2_000),
+      worthAssets: 2_000_000_000n,
+      claimableShares: 0n,
+      requests: [],
+      laterShares: 0n,
+    };
+    const own = changes["own"] === null ? undefined : { ...shares, ...changes["own"] };
+    return { props: { vault, outlook, prospects, own, holdings: [{ ...holding, ...changes["holding"] }] } };
+  }
+  const waiting = (dollars: number) => ({
+    vault: { pendingShares: `${dollars}${"0".repeat(12)}`, fillableAt: String(NOW) },
+  });
+  const REQUEST = { requestId: 1n, pendingShares: 500n * 10n ** 12n, claimableShares: 0n, cancelledShares: 0n };
+
+  describe("in the vault's answers", () => {
+    const check = casesOf("vault", describeVault);
+    check(
+      "have the yield and the loss of the visitor's shares",
+      {},
+      "| 9.50% a year",
+      "| Invested at 10.00% | 21,000 | Cash | 1,000 | A year on your 2,000 | +190 |",
+      "| −20.0% of today's value | If the largest lessee defaults today. It is −40.0% if all default",
+      "| Not lost | 1,600 | You lose | 400 | Your shares today | 2,000 |",
+    );
+    check(
+      "take a thousand tokens for a visitor without shares",
+      { own: { worthAssets: 0n } },
+      "| A year on 1,000 | +95.00 |",
+      "| You lose | 200 | On shares worth | 1,000 |",
+    );
+    check(
+      "do not let no loss read as no risk",
+      { prospects: { downturnBps: 0, yieldBps: -100 } },
+      "can still lose all",
+      "your 2,000 | −20 |",
+    );
+    check(
+      "are unknown without a valid value",
+      { prospects: { yieldBps: null, lossBps: null }, vault: { isUsable: false } },
+      "What does it earn? | Not known | A tranche",
+      "What can I lose? | Not known | A tranche",
+      "money back? | Not known | A tranche has no valid value now.",
+    );
+    check(
+      "promise only the cash that earlier requests leave",
+      waiting(305),
+      "| 1–2 hours for up to about 690 | The vault has free cash for that. A larger",
+      "| For earlier requests | 305 | Left for new requests | 695 | Its cash today | 1,000 |",
+    );
+    check(
+      "name the payment that a request needs behind a long queue",
+      waiting(5_950),
+      "| Jan 1, 2028 for up to about 6,000 | The vault has no free cash",
+      "with interest | 5,445 | Left for new requests | 6,655 | The vault gets on Jan 1, 2028 | 12,100 |",
+    );
+    check(
+      "do not say soon during a suspension",
+      { vault: { suspendedUntilAt: inDays(3) } },
+      "| Jan 4 for up to about 1,000 |",
+      "cannot pay requests sooner",
+    );
+  });
+
+  describe("in the vault's waits", () => {
+    const check = casesOf("waits", describeVault);
+    check(
+      "have two round amounts, the visitor's shares and everything, the smallest first",
+      {},
+      "| 1,000 | 5% of the vault | Jan 1, 2027 | 1–2 hours | 2,000 | all your shares | Jan 1, 2028 | 12 months | 5,000 | 23% of the vault |",
+      "| Everything | if all holders leave | Dec 31, 2028 | 24 months |",
+    );
+    check(
+      "leave out shares that wait already",
+      { ...waiting(17_000), own: { requests: [REQUEST], worthAssets: 2_500_000_000n } },
+      "| 2,000 | your other shares | Dec 31, 2028 |",
+      "!5,000",
+    );
+    check(
+      "round a wait up to days",
+      { vault: { suspendedUntilAt: String(NOW + 2 * DAY_SEC + 1) } },
+      "| Jan 3, 2027 | 3 days |",
+    );
+    check(
+      "say why a wait is unknown",
+      { vault: { isUsable: false } },
+      "leave | — | Not known | A tranche has no valid value",
+    );
+    casesOf("own", describeVault)(
+      "do not put a visitor's request behind later ones",
+      {
+        ...waiting(13_000),
+        own: {
+          requests: [REQUEST],
+          laterShares: 12_500n * 10n ** 12n,
+          claimableShares: 1n,
+          claimableAssets: 9_000_000n,
+        },
+      },
+      "| 500.00V | Expected to be paid in full | Jan 1, 2027 | 1–2 hours | Ready to claim | 9.00 | Claim |",
+      "| Cancel |",
+    );
+  });
+
+  describe("in the vault's holdings and prices", () => {
+    const [check, checkPrice] = [casesOf("holdings", describeVault), casesOf("price", describeVault)];
+    check(
+      "have each tranche's own figures, and count payments to collect as cash",
+      {},
+      "spreads no risk",
+      "| 95.5% | 21,000.00 | 21,500.00 before discounts | 50,000.00 | 10.00% | −21.0% |",
+      "| 4.5% | 1,000.00 | 400.00 to collect |",
+    );
+    check(
+      "mark what is not known",
+      { holding: { isUsable: false, classToken: "new" } },
+      "| not valid now | 50,000.00 | not known | not known |",
+    );
+    const earned = { gainBps: 120, fromAt: inDays(-30), fromWad: wad(99) };
+    checkPrice(
+      "have the gains as they were",
+      {
+        outlook: {
+          earnings: [
+            { dayCount: 30, earned },
+            { dayCount: 90, earned: null },
+          ],
+        },
+      },
+      "A share has gained 25.00% since Oct 3, 2026",
+      "| 30 days | +1.20% | 90 days | not known |",
+    );
+    checkPrice("call a loss one", { vault: { exitWad: wad(60) } }, "A share has lost 25.00%");
+    checkPrice(
+      "have no gain by a price that is not valid",
+      { vault: { isUsable: false } },
+      "The share price over time",
+      "!Today",
+    );
+  });
+});
