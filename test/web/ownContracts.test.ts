@@ -12,7 +12,7 @@ import { rightIdOf } from "../../server/protocol/compute/rights.ts";
 import { INTERFACES } from "../../server/protocol/contracts.ts";
 import { marketId } from "../../server/protocol/marketId.ts";
 import type { Advance } from "../../server/schemas/operators.ts";
-import { DEPLOYMENT, HOUR, MARKET, NOW, argumentsOf, at, by, casesOf, scripted } from "../worlds/scripted.ts";
+import { DEPLOYMENT, HOUR, LACKING, MARKET, NOW, argumentsOf, at, by, casesOf, scripted } from "../worlds/scripted.ts";
 
 const FOREIGN = "Action_ForeignContract";
 const YEN = { code: "JPY", address: at("yenVault"), asset: at("yen") };
@@ -28,8 +28,8 @@ const USUAL = {
   "senior.decimals": 6n,
   "yen.decimals": 18n,
   "newer.asset": at("unlisted"),
-  "newer.classCount": 1n,
-  "newer.classToken": at("newerClass"),
+  "newer.classCount": 2n,
+  "newer.classToken": by({ 1: at("newerClass") }, at("newerSenior")),
   "newerClass.facility": at("newer"),
   "stranger.asset": at("strangersToken"),
   "stranger.sponsor": at("sponsor"),
@@ -75,6 +75,9 @@ describe("portal: addresses that the API names", () => {
     check("refuses a stranger's facility", { facility: "stranger", "stranger.classToken": at("senior") }, FOREIGN);
     check("refuses the token of another class", { token: "equity", "equity.decimals": 6n }, FOREIGN);
     check("refuses other decimals", { decimalCount: 8 }, FOREIGN);
+    check("needs no decimals", { decimalCount: undefined }, "");
+    check("refuses a class that the facility lacks", { "facility.classToken": LACKING }, FOREIGN);
+    check("does not blame the server for a node that fails", { "senior.decimals": new Error("away") }, /^Error: away/);
   });
 
   describe("as a lender", () => {

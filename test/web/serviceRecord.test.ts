@@ -44,6 +44,11 @@ describe("the page of a service record", () => {
     expect(brief).to.deep.equal(["0", "0.1", "3.5", "18", "1,235"]);
   });
 
+  it("spans whole hours, and nothing without both ends", () => {
+    expect(spanEpochs({ fromEpoch: "1", toEpoch: "2" })).to.deep.equal({ fromAt: 3_600, untilAt: 10_800 });
+    expect(spanEpochs({ fromEpoch: null, toEpoch: null })).to.equal(undefined);
+  });
+
   it("splits a life into the days before the record, on it, and unknown", () => {
     const split = (day: string, gaps: LotRecord["gaps"] = []) => Object.values(splitLife(at(day), PERIOD, gaps));
     expect(split("2026-10-30T09:00Z")).to.deep.equal([32, 91, 0, 123]);

@@ -133,6 +133,26 @@ describe("the limits of a trade's preview", () => {
       "a token that only names the facility": { "facility.classToken": at("equity") },
     }))
       check(`stops, because it cannot check ${what}`, { ...changes, ...buying(10_000n) }, "far price");
+    check(
+      "does not take a node's failure for an answer",
+      { "senior.facility": new Error("away"), ...buying(1n) },
+      /^Error: away/,
+    );
+    check(
+      "stops shares whose own money has no rate",
+      { "facility.asset": at("coin"), ...buying(10_000n), "coin.symbol": "C", "coin.decimals": 6n },
+      "far price",
+    );
+    const repaid = {
+      ...valued(0n, 0n, 0n),
+      "valuation.appraisal": { entryAssets: 0n },
+      "facility.outstandingAssets": 5_000n,
+    };
+    check(
+      "judges a class without an appraisal by what is left of it",
+      { ...repaid, ...buying(5_501n) },
+      "unappraised, far price",
+    );
     check("only says so to a bidder with a limit", { asset: at("coin"), ...buying(1n), isStated: true }, "unchecked");
     const yen = { asset: at("yen") };
     check("converts the value into a listed currency", { ...yen, ...buying(1_650_000n) }, "");
@@ -144,6 +164,11 @@ describe("the limits of a trade's preview", () => {
     check("stops a far price at that rate", { ...stale, ...buying(1_650_001n) }, "stale, far price");
     const inYen = { ...stale, "facility.asset": at("yen"), asset: at("asset") };
     check("converts the value of shares in yen into dollars", { ...inYen, ...buying(73n) }, "stale");
+    check(
+      "takes their rate in its last second",
+      { ...inYen, "currencies.rateOf": ratesUntil(NOW), ...buying(73n) },
+      "",
+    );
     check("stops a far purchase of those", { ...inYen, ...buying(74n) }, "stale, far price");
     casesOf(USUAL, async ({ context }) => {
       const older = { ...context, contracts: { ...context.contracts, currencies: undefined } };

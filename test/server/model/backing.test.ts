@@ -1,6 +1,7 @@
 import { expect } from "chai";
 
 import {
+  backingOf,
   findCommittedTerm,
   compareDebtWithSale,
   knownSum,
@@ -86,5 +87,79 @@ describe("the limits of what stands behind a facility's shares", () => {
       [10n, 4n],
     ]);
     expect([stake("Residual", 2n * WAD), stake("Residual")]).to.deep.equal([[20n, 5n], undefined]);
+  });
+});
+
+describe("the collateral of a facility", () => {
+  const makeLot = (lotId: string) => ({ lotId, leaseId: `${lotId}a` });
+  const makeLease = (leaseId: string) => ({ leaseId, lotId: leaseId[0] });
+  const WORTH = { lotId: "1", isKnown: true, bookAssets: "900", exitAssets: "600", contractedAssets: "250" };
+  const PARTS = { reserveAssets: "50", escrowAssets: "20", lotExitAssets: "640", contractedAssets: "700" };
+  /** Lot 1 is pledged, lot 2 is only listed, and lot 3 has left. */
+  const describeBacking = (changes: Record<string, object | undefined> = {}) =>
+    backingOf({
+      lots: ["3", "1"].map(makeLot),
+      lotValues: [{ ...WORTH, lotId: "3", exitAssets: "1" }, WORTH],
+      leases: ["1a", "1b", "3a"].map(makeLease),
+      listing: {
+        lots: [{ lot: makeLot("1") }, { lot: makeLot("2"), lease: makeLease("2b") }],
+        subordinateLeases: [makeLease("2c")],
+      },
+      outcomes: {
+        forcedSale: {
+          lots: [
+            { lotId: "2", bookAssets: "10", saleAssets: "5" },
+            { lotId: "1", bookAssets: "800", saleAssets: "400" },
+          ],
+        },
+      },
+      ...changes,
+      facility: { state: "Performing", lotIds: ["1"], ...changes["facility"] },
+      value: { computedAt: "1", exitAssets: "675", parts: PARTS, ...changes["value"] },
+    } as never);
+
+  it("has parts that add up to its value", () => {
+    const parts = { rentAssets: 250n, hardwareAssets: 350n, reserveAssets: 50n, escrowAssets: 20n, otherAssets: 5n };
+    expect(describeBacking()).to.include({
+      ...parts,
+      totalAssets: 675n,
+      bookAssets: 800n,
+      saleAssets: 450n,
+      isPlanned: false,
+    });
+    const rentOnly = { lotValues: [{ ...WORTH, contractedAssets: "601" }] };
+    expect(describeBacking(rentOnly)).to.include({ rentAssets: 600n, hardwareAssets: 0n });
+  });
+
+  it("shows a listed lot until the draws end, and gives it no value", () => {
+    for (const state of ["Raising", "Funding"]) {
+      const { lots, ...sums } = describeBacking({ facility: { state } });
+      expect(sums).to.include({ isPlanned: true, hardwareAssets: 350n, bookAssets: 810n, saleAssets: 455n });
+      expect(
+        lots.map(({ lease, isPledged, isSubordinate }) => [lease!.leaseId, isPledged, isSubordinate]),
+      ).to.deep.equal([
+        ["1a", true, false],
+        ["2c", false, true],
+      ]);
+      expect(sums.formerLeases).to.deep.equal([makeLease("3a")]);
+    }
+  });
+
+  it("takes no unknown figure for zero", () => {
+    expect(describeBacking({ value: { computedAt: null } })).to.include({ totalAssets: null, otherAssets: null });
+    expect(describeBacking({ value: { computedAt: null }, facility: { lotIds: [] } }), "only cash").to.include({
+      totalAssets: 675n,
+    });
+    expect(describeBacking({ outcomes: undefined })).to.include({ bookAssets: 900n, saleAssets: null });
+    const findBook = (isKnown: boolean) =>
+      describeBacking({ outcomes: undefined, lotValues: [{ ...WORTH, bookAssets: "0", isKnown }] }).bookAssets;
+    expect([findBook(true), findBook(false)]).to.deep.equal([0n, null]);
+  });
+
+  it("takes an older valuation's figures for all lots together", () => {
+    expect(describeBacking({ facility: { isOlder: true }, lotValues: [] })).to.include({
+      rentAssets: 640n,
+      hardwareAssets: 0n,
+    });
   });
 });

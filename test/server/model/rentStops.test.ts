@@ -33,6 +33,17 @@ describe("the scenario in which a lessee leaves", () => {
     expect(findLeaving([leaseLot("0", "large", 200n, 12), small])).to.equal(undefined);
   });
 
+  it("sets a sale at the default's bid against the book value, today and on each date", () => {
+    const lots = [{ ...small, bookAt: (timeAt: bigint) => (timeAt === nowAt ? 2_000 : 1_000) }];
+    const { forcedSale, course } = forecastOf(facility, lots, nowAt, 0n, true);
+    expect(BigInt(forcedSale.soldAt)).to.be.above(nowAt);
+    expect(forcedSale.lots).to.deep.equal([{ lotId: "2", bookAssets: "2000", saleAssets: "650" }]);
+    expect(course[0]).to.include({ at: String(nowAt), bookAssets: "2000", saleAssets: "650" });
+    const seniors = facility.classes.slice(0, -1).map(({ outstandingAssets }) => String(outstandingAssets));
+    expect(course[0]!.classOwedAssets).to.deep.equal(seniors);
+    expect(course[1]).to.include({ bookAssets: "1000", saleAssets: "650" });
+  });
+
   it("is left out in enforcement", () => {
     expect([findLeaving([small])?.scenario, findLeaving([small], "Enforcement")]).to.deep.equal(["Leaving", undefined]);
   });

@@ -3,8 +3,7 @@ import { expect } from "chai";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import { emptyMeter, type Meter } from "../../../server/protocol/telemetry/meter.ts";
-import { FLAG_SEALED, FLAG_SM_UNKNOWN } from "../../../server/protocol/telemetry/reading.ts";
-import { addHour, addLater, findRoot, indexList, openSums } from "../../../server/readmodel/record/sums.ts";
+import { addLater, findRoot, indexList } from "../../../server/readmodel/record/sums.ts";
 import {
   describeRecord,
   findLastEpoch,
@@ -16,57 +15,12 @@ import {
   summarise,
 } from "../../../server/readmodel/record/table.ts";
 import type { RootRow } from "../../../server/readmodel/registry/boardSearch.ts";
+import { addUp, nameGpu } from "./lives.ts";
 
-// A GPU's life has a letter for each hour, from hour 0 on. `?` is an hour whose readings are missing, and a space one in
-// which the list lacks the GPU. In an hour of work it is active for half the time, and uses 500 Wh.
-
-const IDLE = { availableSec: 0n, allocatedSec: 0n, smActiveMilliSec: 0n, curtailedSec: 0n, energyEndMJ: 0n };
-const WORKING = {
-  availableSec: 3_600n,
-  allocatedSec: 3_000n,
-  smActiveMilliSec: 1_800_000n,
-  energyEndMJ: 1_800_000_000n,
-};
-const HOURS: Record<string, object | undefined> = {
-  w: WORKING,
-  h: { ...WORKING, availableSec: 1_800n },
-  c: { curtailedSec: 3_600n },
-  d: {},
-  "-": undefined, // no reading
-  s: { availableSec: 3_600n, flagsBitmap: FLAG_SEALED },
-  u: { availableSec: 3_600n, flagsBitmap: FLAG_SM_UNKNOWN },
-};
-const nameGpu = (place: number) => `GPU-8A3C51DE-07B2-4F96-BD14-${String(place).padStart(12, "0")}`;
 const findPlace = (deviceId: string) =>
   Array.from({ length: 20 }, (_, place) => identityAnchor(nameGpu(place))).indexOf(deviceId as Hex);
 const makeRoot = (fromAt: number, untilAt: number | null, isRetired = false) =>
   ({ fromAt: BigInt(fromAt), untilAt: untilAt === null ? null : BigInt(untilAt), isRetired }) as RootRow;
-
-/** Adds some hours of these lives. A host has two GPUs, and the site uses half as much again as they do. */
-function addUp(lives: readonly string[], fromEpoch = 0, toEpoch = lives[0]!.length - 1) {
-  const sums = openSums();
-  const listAt = (epoch: number) => lives.flatMap((life, place) => (life[epoch] === " " ? [] : [place]));
-  for (let epoch = fromEpoch; epoch <= toEpoch; epoch++) {
-    let listedEpoch = epoch;
-    while (listedEpoch > 0 && listAt(listedEpoch - 1).join() === listAt(epoch).join()) listedEpoch--;
-    const devices = listAt(epoch).map((place) => ({ name: nameGpu(place), nodeId: BigInt(1 + (place >> 1)) }));
-    const rows = listAt(epoch).flatMap((place) => {
-      const [hour, deviceId] = [HOURS[lives[place]![epoch]!], identityAnchor(nameGpu(place))];
-      const row = { deviceIndex: 0, deviceId, energyStartMJ: 0n, workUnits: 0n, flagsBitmap: 0, droppedCount: 0 };
-      return hour === undefined ? [] : [[deviceId, { ...row, ...IDLE, ...hour }] as const];
-    });
-    const gpuEnergyWh = 500n * BigInt(rows.filter(([, row]) => row.energyEndMJ > 0n).length);
-    addHour(sums, {
-      epoch,
-      priorEpoch: epoch - 1,
-      growth: { ...emptyMeter(1n), gpuEnergyWh, facilityEnergyWh: (gpuEnergyWh * 3n) / 2n },
-      listedAt: (listedEpoch + 1) * 3_600,
-      list: indexList(devices, BigInt(devices.length)),
-      rows: lives.some((life) => life[epoch] === "?") ? undefined : new Map(rows),
-    });
-  }
-  return sums;
-}
 
 const placeLives = (...lives: string[]) => placeGpus(addUp(lives).gpus, []);
 const readRow = (life: string) => listRows(placeLives(life)[0]!, addUp([life]).gaps, [])[0]!;

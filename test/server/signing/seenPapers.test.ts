@@ -16,6 +16,8 @@ import {
   rememberSubmission,
   warnIfUnread,
 } from "../../../server/actions/sponsor/seenApplications.ts";
+import { checkShown, rememberRequests } from "../../../server/cli/papers/shownRequests.ts";
+import type { CredentialRequest } from "../../../server/schemas/credentials.ts";
 import type { Application } from "../../../server/schemas/applications.ts";
 import { termsFromFields, USUAL as USUAL_FIELDS } from "../../../server/wording/draftFields.ts";
 import { DAY, NOW, at, casesOf, openMemory, outlineOf, type Answers } from "../../worlds/scripted.ts";
@@ -28,7 +30,10 @@ function check(title: string, commands: Command[], expected: string, changes: An
     const machine = { ...context, memory: openMemory() };
     let warnings;
     for (const command of commands) warnings = (await command(machine)) as Text[] | undefined;
-    return outlineOf({ warnings: warnings ?? [] }, { unseen: /nothing to compare/, moved: /were 1,2 on this machine/ });
+    return outlineOf(
+      { warnings: warnings ?? [] },
+      { unseen: /nothing to compare/, moved: /were 1,2 on this machine/, noted: /was for Japan, Professional/ },
+    );
   })(title, changes, expected);
 }
 const CHANGED = "Seen_Changed";
@@ -120,4 +125,37 @@ describe("the application that an id stands for", () => {
   );
   check("has only the lots that were named last", [name(), name(otherLots), approve()], CHANGED);
   check("has no lots after a submission", [name(), submit(), approve(otherLots)], "");
+});
+
+describe("the request for a credential that a holder stands for", () => {
+  const REQUEST = { holder: at("holder"), country: "JP", category: "Professional" };
+  const list =
+    (changes: object = {}): Command =>
+    (context) =>
+      rememberRequests(context, [{ ...REQUEST, ...changes } as CredentialRequest]).then((notes) =>
+        notes.map((en) => ({ en })),
+      );
+  const approve =
+    (changes: object, stated: object = {}): Command =>
+    (context) =>
+      checkShown(context, { ...REQUEST, ...changes } as CredentialRequest, stated);
+  const [abroad, retail] = [{ country: "SG" }, { category: "Retail" }];
+  const answered = (provider: string, issuedAt: bigint) => ({
+    "gate.holderOf": { provider: at(provider) },
+    "gate.lastIssuedAt": issuedAt,
+  });
+  const open = answered("me", NOW - 1n);
+
+  check("is unknown at first", [approve({})], "unseen", open);
+  check("is the one that was listed", [list(), list(), approve({})], "", open);
+  for (const changes of [abroad, retail]) {
+    const [word] = Object.keys(changes);
+    check(`is refused with another ${word}`, [list(), approve(changes)], CHANGED, open);
+    check(`is taken if the provider has stated that ${word}`, [list(), approve(changes, changes)], "", open);
+    check(`is listed with a note after a change of its ${word}`, [list(), list(changes)], "noted", open);
+  }
+  check("is refused if it has stated only the other fact", [list(), approve(abroad, retail)], CHANGED, open);
+  check("needs no list if it has stated both", [approve({}, REQUEST)], "", open);
+  check("ends once the provider has answered it", [list(), approve(abroad)], "unseen", answered("me", NOW));
+  check("does not end by another provider's answer", [list(), approve(abroad)], CHANGED, answered("other", NOW));
 });

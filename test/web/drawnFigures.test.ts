@@ -2,13 +2,21 @@ import { expect } from "chai";
 
 import { PRICE_SCALE } from "../../server/model/market.ts";
 import { DAY_SEC, YEAR_SEC } from "../../server/protocol/seconds.ts";
+import { emptyMeter } from "../../server/protocol/telemetry/meter.ts";
 import { WAD } from "../../server/protocol/units.ts";
+import { describeRecord, listRows, placeGpus, summarise } from "../../server/readmodel/record/table.ts";
+import { addUp } from "../server/record/lives.ts";
 import { buildPortal, readText, type Drawing, type KeptAnswers } from "./rendering.ts";
 
-// The figures that the Portfolio and the Vault compute while they are drawn. Their looks are left to test/e2e.
+// The figures that the Portfolio, the Vault and a service record compute while they are drawn. Their looks are left to test/e2e.
 
 const PARTS = `
+import { Table } from "@mantine/core";
 import { InMoney } from "/web/components/Money.tsx";
+import { Answers as RecordAnswers } from "/web/pages/audit/record/Answers.tsx";
+import { MeterRow, RestCells } from "/web/pages/audit/record/cells.tsx";
+import { Downtime } from "/web/pages/audit/record/Downtime.tsx";
+import { GpuRows } from "/web/pages/audit/record/GpuRows.tsx";
 import { Answers } from "/web/pages/portfolio/Answers.tsx";
 import { Attention } from "/web/pages/portfolio/Attention.tsx";
 import { PositionsTable } from "/web/pages/portfolio/PositionsTable.tsx";
@@ -29,6 +37,9 @@ const parts = {
   price: inVault(PriceSection),
   vault: inVault(VaultAnswers),
   waits: inVault(WaitsSection),
+  record: RecordAnswers,
+  hosts: Downtime,
+  gpu: (props) => h(Table, {}, h(GpuRows, props), h(RestCells, { ...props.record, shown: [props.gpu] }), h(MeterRow, props)),
 };
 export const make = (name, props) => h(InMoney, { of: { unit: "USD", decimalCount: 6 } }, h(parts[name], props));`;
 
@@ -38,7 +49,7 @@ const usd = (dollars: number) => String(Math.round(dollars * 1e6));
 const wad = (percent: number) => String((WAD * BigInt(percent)) / 100n);
 type Changes = Record<string, object | null | undefined>;
 
-describe("the pages of an account's money", function () {
+describe("the figures that a page draws", function () {
   this.timeout(120_000);
   let portal: Drawing & { make(name: string, props: object): unknown };
   before(async () => (portal = await buildPortal(PARTS)));
@@ -499,6 +510,103 @@ describe("the pages of an account's money", function () {
       { vault: { isUsable: false } },
       "The share price over time",
       "!Today",
+    );
+  });
+
+  // Four GPUs on two hosts. The record has the first ten hours of 1970.
+  function describeService(changes: Changes) {
+    const lives = (changes["lives"] ?? ["wwwdddddww", "wwwwwwwdww", "wwwwwwwwwh", "wwwwwwwwww"]) as string[];
+    const { gpus, gaps, growth } = addUp(lives);
+    const placed = placeGpus(gpus, []);
+    const summary = summarise(placed, { ...emptyMeter(4n), ...growth, availableGpuSec: 3_600n }, 1);
+    const unknown = gaps.map((gap) => ({ ...gap, month: "1970-01", isPending: false }));
+    const record = { ...describeRecord(1n, { fromEpoch: 0, toEpoch: 9 }, unknown, summary), ...changes["record"] };
+    const gpu = { ...listRows(placed[0]!, gaps, [])[0], ...changes["gpu"] };
+    const period = { fromAt: 3 * DAY_SEC, untilAt: 13 * DAY_SEC };
+    return { props: { record, gpu, period, lot: { commissionedAt: "0" }, earlierLots: [] } };
+  }
+
+  describe("in a service record", () => {
+    const [check, checkHosts, checkGpu] = [
+      casesOf("record", describeService),
+      casesOf("hosts", describeService),
+      casesOf("gpu", describeService),
+    ];
+    check(
+      "have the hours of an average GPU",
+      {},
+      "| 4 hours under load, on average | That is 51% of their time in service. The least used GPU has 3 hours, and the most used 5.",
+      "| Under load | 4 | Running without load | 4 | Hours in service, on average | 8 |",
+    );
+    check(
+      "have the availability, and where the downtime was",
+      {},
+      "| 83.75% available | The GPUs of host 1 had 92% of all downtime. The lot's longest outage lasted 5 hours.",
+      "| No whole hour down on record | 2 GPUs | Down for up to 1 hour | 1 GPU | Down for 5 hours | 1 GPU |",
+    );
+    check(
+      "have the part of its life",
+      {},
+      "| 10 days of 13 |",
+      "| Before the record | 3 days | On record | 10 days | GPUs replaced | None |",
+    );
+    check(
+      "do not call short stops none",
+      { lives: ["hw"] },
+      "| 75.00% available | No GPU was down for a whole hour",
+      "!least used",
+    );
+    const partial = { lives: ["ww?", "ww?"] };
+    check(
+      "speak only of the known hours",
+      partial,
+      "100.00% available in the known hours",
+      "| 9 days of 13 |",
+      "| Not known | 1 day |",
+    );
+    check("tell a sealed load from none", { lives: ["ss"] }, "worked? | Sealed |", "| Never down | 1 GPU |");
+    check("tell one that was not measured", { lives: ["uu"] }, "worked? | Not measured |");
+    check("are unknown without an hour", { lives: ["?"] }, "worked? | Not known |", "were they? | Not known |");
+    checkHosts(
+      "have each host's downtime",
+      {},
+      "average of 1.6 hours",
+      "| Host 1 | 6 GPU-hours down | 5 | 1 | Host 2 | 0.5 GPU-hours down |",
+      "!These are the",
+    );
+    checkHosts(
+      "name a host that was down as a whole",
+      { lives: ["dw", "dw"], record: { hostCount: 7 } },
+      "all 2 GPUs down together",
+      "These are the 1 of 7 hosts",
+    );
+    checkHosts("call no host never down while hours are unknown", partial, "| Host 1 | not down in the known hours |");
+    checkGpu(
+      "have a GPU's row, and what is left for the others",
+      {},
+      "| GPU 1 · host 1 |",
+      "| 5.0 | 5.0 | 5 h | Jan 1, 1970 | 3 | 3 | 666 | None found | 28.5 | 1.5 | 15 | 15 |",
+    );
+    checkGpu("mark a row that is partly known", partial, "| 2.0 | some hours not known | 0.0 | None |");
+    checkGpu(
+      "mark a GPU that was taken out",
+      { gpu: { untilAt: String(DAY_SEC) } },
+      "Former GPU 1",
+      "Taken out on Jan 2, 1970",
+    );
+    checkGpu("have no load of a sealed one", { lives: ["ss"] }, "| None | Sealed: ask");
+    checkGpu(
+      "have no zero for what was not measured",
+      { lives: ["uu"] },
+      "| None | Not measured | Not measured | Not known |",
+    );
+    checkGpu("say if the chain's totals differ", {}, "on the chain differ");
+    checkGpu("say if they agree", { record: { isSameAsMeter: true } }, "on the chain agree");
+    checkGpu(
+      "say if they were not compared",
+      { lives: ["?"] },
+      "the server has no hour",
+      "Not compared with the chain",
     );
   });
 });
