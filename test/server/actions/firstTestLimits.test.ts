@@ -107,6 +107,8 @@ describe("the covenants that a facility would break if its funding ended now", (
       NEW_LOT,
       /^Lot 1 is in no report yet\. .* soon after [^.]*01:00[^]*report\.$/,
     );
+    const fresh = { ...NEW_LOT, nowAt: NOW - 1n };
+    check("name no hour that is reported already", fresh, /soon after [^.]*01:00/);
     check("name a later hour if reports are late", { ...NEW_LOT, nowAt: NOW + 2n * HOUR }, /soon after [^.]*03:00/);
     check("do not await it without a reporting covenant", { ...NEW_LOT, ...covenants(0n, 0n) }, "");
     check("excuse it in its first week", { ...NEW_LOT, ...commissioned(NOW + HOUR - 7n * DAY + 1n) }, "");

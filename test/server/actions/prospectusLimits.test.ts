@@ -27,7 +27,12 @@ describe("the early exit that a first prospectus names", () => {
   const usual = { ...leasing({}), nowAt: START_AT, "leases.leaseOf": by({ 4: 7n }, 0n), decimalCount: 6 };
   const check = casesOf(usual, async ({ context, answers }) => {
     const decimalCount = answers["decimalCount"] as number;
-    const dossier = { deal: dealWith(), lotIds: ["3", "4"], asset: at("asset"), unit: { decimalCount } };
+    const dossier = {
+      deal: dealWith({ senior: { amortisation: answers["amortisation"] } }),
+      lotIds: ["3", "4"],
+      asset: at("asset"),
+      unit: { decimalCount },
+    };
     const exit = await findEarlyExit(context, dossier as unknown as Dossier);
     const inThousands = (assets: string | null) => BigInt(assets!) / 10n ** BigInt(decimalCount + 3);
     if (exit === undefined) return "none";
@@ -35,6 +40,7 @@ describe("the early exit that a first prospectus names", () => {
   });
   check("has the debt that is left after the firm months", {}, "4, 7, true, 305");
   check("has it in the deal's token", { decimalCount: 18 }, "4, 7, true, 305");
+  check("has the base case's debt of a tranche without a schedule", { amortisation: "sequential" }, "4, 7, true, 75");
   check("stays while the fee is less than that debt", leasing({ terminationFeeAssets: 50_000n * USD }), /^4, 7/);
   check("is none if the fee repays it", leasing({ terminationFeeAssets: 52_000n * USD }), "none");
   check("is none if the lease is firm to its end", leasing({ minPeriodCount: 12 }), "none");

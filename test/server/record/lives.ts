@@ -19,6 +19,8 @@ const HOURS: Record<string, object | undefined> = {
   c: { curtailedSec: 3_600n },
   d: {},
   "-": undefined, // no reading
+  a: { availableSec: 3_600n, smActiveMilliSec: 1_000n },
+  e: { availableSec: 3_600n, flagsBitmap: FLAG_SM_UNKNOWN, energyEndMJ: WORKING.energyEndMJ },
   s: { availableSec: 3_600n, flagsBitmap: FLAG_SEALED },
   u: { availableSec: 3_600n, flagsBitmap: FLAG_SM_UNKNOWN },
 };

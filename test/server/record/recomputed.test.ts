@@ -2,6 +2,7 @@ import { expect } from "chai";
 import { ZeroHash, id } from "ethers";
 
 import type { ContractEvent } from "../../../server/audit/registryHistory.ts";
+import { codeOf } from "../../../server/base/failure.ts";
 import { startRecomputing } from "../../../server/cli/audit/recomputing.ts";
 import { compareRecords, type Table } from "../../../server/cli/audit/record.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
@@ -83,6 +84,16 @@ describe("the service record that an audit recomputes", () => {
     expect(table.record).to.include({ fromEpoch: "0", toEpoch: "23", gpuCount: 3, replacedCount: 1 });
     expect(table.record.meter!.load).to.include({ energyWh: "22500" });
     expect(table.rows.filter(({ month }) => month === "1970-01")).to.have.length(3);
+  });
+
+  it("is refused for a lot that the chain lacks, and ignores events that change no list", async () => {
+    expect(await recompute({ events: [] }).catch(codeOf)).to.equal("Config_NoLot");
+    const events = [
+      ...EVENTS,
+      emit("LienTaken", 20_000, {}),
+      { ...emit("LotRetired", 30_000, {}), contract: "leases" as const },
+    ];
+    expect((await recompute({ events })).tabulateWhole()).to.deep.equal((await recompute()).tabulateWhole());
   });
 
   it("ends before the lot's retirement", async () => {

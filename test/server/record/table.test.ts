@@ -43,6 +43,8 @@ describe("a GPU's row of the service record", () => {
   it("has no figure that was not measured, and no load that is sealed", () => {
     const unknown = { allocatedSec: "0", activeSec: null, energyWh: null, activeGpuHoursPerMWh: null };
     expect(readRow("uu").load).to.deep.equal(unknown);
+    expect(readRow("e").load, "only energy").to.deep.equal({ ...unknown, energyWh: "500" });
+    expect(readRow("a").load, "only activity").to.deep.equal({ ...unknown, activeSec: "1" });
     expect(readRow("ws")).to.include({ isSealed: true, load: null });
   });
 
@@ -201,6 +203,8 @@ describe("the summary of a service record", () => {
     const record = describeRecord(1n, { fromEpoch: 0, toEpoch: 4 }, [gap], summarise(gpus, emptyMeter(1n), 1));
     expect(record).to.include({ fromEpoch: "0", toEpoch: "4", gpuCount: 3, replacedCount: 1 });
     expect(record.total.unknownHourCount).to.equal(3);
+    const empty = describeRecord(1n, undefined, [], summarise([], emptyMeter(1n), 0));
+    expect(empty).to.include({ fromEpoch: null, toEpoch: null, gpuCount: 0 });
   });
 });
 

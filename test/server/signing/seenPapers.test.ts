@@ -16,13 +16,19 @@ import {
   rememberSubmission,
   warnIfUnread,
 } from "../../../server/actions/sponsor/seenApplications.ts";
-import { checkShown, rememberRequests } from "../../../server/cli/papers/shownRequests.ts";
+import { checkShown, forgetRequest, rememberRequests } from "../../../server/cli/papers/shownRequests.ts";
 import type { CredentialRequest } from "../../../server/schemas/credentials.ts";
 import type { Application } from "../../../server/schemas/applications.ts";
 import { termsFromFields, USUAL as USUAL_FIELDS } from "../../../server/wording/draftFields.ts";
-import { DAY, NOW, at, casesOf, openMemory, outlineOf, type Answers } from "../../worlds/scripted.ts";
+import { DAY, NOW, at, casesOf, openMemory, type Answers } from "../../worlds/scripted.ts";
 
 type Command = (context: ActionContext) => unknown;
+
+const KNOWN: Record<string, RegExp> = {
+  unseen: /nothing to compare/,
+  moved: /were 1,2 on this machine, and are now 1,3/,
+  noted: /was for Japan, Professional/,
+};
 
 /** Runs commands on one machine. The outcome is that of the last. */
 function check(title: string, commands: Command[], expected: string, changes: Answers = {}) {
@@ -30,10 +36,7 @@ function check(title: string, commands: Command[], expected: string, changes: An
     const machine = { ...context, memory: openMemory() };
     let warnings;
     for (const command of commands) warnings = (await command(machine)) as Text[] | undefined;
-    return outlineOf(
-      { warnings: warnings ?? [] },
-      { unseen: /nothing to compare/, moved: /were 1,2 on this machine/, noted: /was for Japan, Professional/ },
-    );
+    return (warnings ?? []).map(({ en }) => Object.keys(KNOWN).find((name) => KNOWN[name]!.test(en)) ?? "other");
   })(title, changes, expected);
 }
 const CHANGED = "Seen_Changed";
@@ -107,7 +110,7 @@ describe("the application that an id stands for", () => {
     asset: other,
     sponsor: other,
     operator: other,
-    lessees: [],
+    lessees: [other],
     payees: [other],
     submittedAt: "6",
   }))
@@ -117,6 +120,8 @@ describe("the application that an id stands for", () => {
   check("is replaced by a submission", [read(), submit({ title: "Other" }), read()], CHANGED);
 
   check("has the lots that were first shown", [compare({ lotIds: [] }), compare(), compare(), approve()], "");
+  check("does not warn of them", [compare(), compare()], "");
+  check("does not warn at first", [compare()], "");
   check("warns of others", [compare(), compare(otherLots)], "moved");
   check(
     "refuses to approve others, also after that warning",
@@ -148,6 +153,13 @@ describe("the request for a credential that a holder stands for", () => {
 
   check("is unknown at first", [approve({})], "unseen", open);
   check("is the one that was listed", [list(), list(), approve({})], "", open);
+  check("is listed again without a note", [list(), list()], "");
+  check(
+    "is forgotten once it is decided",
+    [list(), (context) => forgetRequest(context, REQUEST.holder), approve(abroad)],
+    "unseen",
+    open,
+  );
   for (const changes of [abroad, retail]) {
     const [word] = Object.keys(changes);
     check(`is refused with another ${word}`, [list(), approve(changes)], CHANGED, open);
@@ -158,4 +170,12 @@ describe("the request for a credential that a holder stands for", () => {
   check("needs no list if it has stated both", [approve({}, REQUEST)], "", open);
   check("ends once the provider has answered it", [list(), approve(abroad)], "unseen", answered("me", NOW));
   check("does not end by another provider's answer", [list(), approve(abroad)], CHANGED, answered("other", NOW));
+  const waiting =
+    (sec: bigint): Command =>
+    (context) => {
+      const provider = { getBlock: () => Promise.resolve({ timestamp: Number(NOW + sec) }) };
+      return approve(abroad)({ ...context, provider } as never);
+    };
+  check("lasts for 90 days", [list(), waiting(90n * DAY - 1n)], CHANGED, open);
+  check("lapses then", [list(), waiting(90n * DAY)], "unseen", open);
 });

@@ -111,6 +111,11 @@ describe("the line of a keeper", () => {
   );
   check("believes the chain that its gas is spent", { gasHourCount: 0 }, /^fail: .* gas key/);
   check("believes the chain that it has gas again", { ...running({ obstacle: "gas" }), gasHourCount: 1 }, OK);
+  check(
+    "is unchecked if it does not list its facilities",
+    running({ facilities: undefined }),
+    /^warn: not checked whether a keeper serves the facility 0x\w+, because the keeper/,
+  );
   check("believes the keeper if the gas was not read", running({ obstacle: "gas" }), /^fail: .* gas key/);
 
   const lacking = running({ facilities: [] });
