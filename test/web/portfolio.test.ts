@@ -27,7 +27,7 @@ describe("a portfolio's net value", () => {
 
 describe("a portfolio's holdings", () => {
   const position = { facility: "f", token: "t", shares: "1", postedShares: "0", claimableAssets: "0" };
-  const markets = ["u", "t"].map((token) => ({ id: `of ${token}`, params: { collateralToken: token } }));
+  const markets = ["u", "t", "t2"].map((name) => ({ id: `of ${name}`, params: { collateralToken: name[0] } }));
   /** The money that is ready in the listed tranches. Without changes, the tranche is repaid. */
   const listReady = (changed: object, loans: object[] = [], state = "Closed") => {
     const portfolio = { positions: [{ ...position, valueAssets: "0", lossAssets: "0", ...changed }], loans };
@@ -141,6 +141,7 @@ describe("a portfolio's coming payments", () => {
     const at = (month: number, hour = 0) => BigInt(Date.UTC(2027, month, 3, hour) / 1000);
     const payments = Array.from({ length: 20 }, (_, month) => ({ dueAt: String(at(3 + month)) }) as Payment);
     expect(keepNextYear(payments, at(2, 1))).to.have.length(12);
+    expect(keepNextYear(payments, at(2))).to.have.length(12);
   });
 
   it("have parts that add up to their total, and the equity's payments are no principal", () => {
@@ -177,7 +178,7 @@ describe("a portfolio's tasks", () => {
       portfolio: {
         positions: [{ ...held, facility: "f", ...changed.position }],
         loans: [{ ...loan, ...changed.loan }],
-        wealth: [{ claimableAssets: "0", ...changed.wealth }],
+        wealth: [{ claimableAssets: "0" }, { claimableAssets: "0", ...changed.wealth }],
       },
       facilities: [{ address: "f", state: "Performing", arrears: null, unwoundAt: null, ...changed.facility }],
       markets: [{ id: "m", facility: "f", params: { collateralToken: "t" } }],

@@ -156,7 +156,7 @@ describe("the limits of a vault's preview", () => {
     const checkPaid = casesOf(usual, async ({ context, answers }) => {
       const plan = await redeemPlan(context, undefined, () => Promise.resolve(answers["paidAt"] as bigint));
       return [
-        (plan.preview!["paidInFullAt"] as bigint) - NOW,
+        (plan.preview as { paidInFullAt: bigint }).paidInFullAt - NOW,
         ...outlineOf({ warnings: plan.warnings! }, { assumes: /assumes that all rent/ }),
       ];
     });

@@ -59,8 +59,17 @@ describe("the limits of what stands behind a facility's shares", () => {
     expect(aheadOf("100", "0")!.hopedAssets, "a begun month costs no fee").to.equal(100n);
     expect([wayOf("0", "0"), wayOf("99", "0"), wayOf("100", "0")]).to.deep.equal(["free", "fee", "whole"]);
     expect([wayOf("100", "199"), wayOf("100", "200")]).to.deep.equal(["purchase", "whole"]);
-    for (const changes of [{ state: "Defaulted" }, { asset: "yen" }])
+    const invoiced = { boundCount: 0, laterCount: 2, boundAssets: 0n };
+    expect(aheadOf("0", "0")).to.include({ ...invoiced, boundCount: 1, boundAssets: 100n });
+    expect(aheadOf("0", "0", { settledCount: 1 })).to.include(invoiced);
+    for (const changes of [{ state: "Defaulted" }, { asset: "yen" }, { endAt: "0" }])
       expect(wayOf("0", "0", changes)).to.equal(undefined);
+  });
+
+  it("keeps rent by use apart from fixed rent, and does not call it committed", () => {
+    const [fixed, used] = [leaseOf(3n), leaseOf(5n, null)];
+    expect(findCommittedTerm([used, fixed], [])).to.include({ fixedAssets: 3n, usedAssets: 5n, isShort: true });
+    expect(findCommittedTerm([fixed], [])).to.include({ usedAssets: undefined, isShort: false });
   });
 
   it("knows no sum of which one part is unknown", () => {
@@ -87,6 +96,20 @@ describe("the limits of what stands behind a facility's shares", () => {
       [10n, 4n],
     ]);
     expect([stake("Residual", 2n * WAD), stake("Residual")]).to.deep.equal([[20n, 5n], undefined]);
+  });
+
+  it("takes 1,000 tokens without a holding, and rounds a loss to the nearest shown digit", () => {
+    // Each share is owed half a token, and loses 0.1234 of one.
+    const of = { kind: "Senior", totalShares: "1000000", owedAssets: "500000" };
+    const showStake = (heldShares: bigint) => {
+      const stake = stakeOf({ state: "Performing", assetDecimalCount: 2 } as never, of as never, heldShares)!;
+      return [stake.assets, stake.shownLossIn({ unpaidAssets: 123_400n } as never), stake.partOf(500n)];
+    };
+    expect([0n, 20_000n, 19_998n].map(showStake)).to.deep.equal([
+      [100_000n, 24_700n, 100n],
+      [10_000n, 2_500n, 10n],
+      [9_999n, 2_467n, 9n],
+    ]);
   });
 });
 

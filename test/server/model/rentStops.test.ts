@@ -44,6 +44,19 @@ describe("the scenario in which a lessee leaves", () => {
     expect(course[1]).to.include({ bookAssets: "1000", saleAssets: "650" });
   });
 
+  it("pays out the rent up to the exit and the fee, and no later rent", () => {
+    const findLoss = (lot: LeavableLot) =>
+      findLeaving([lot])!
+        .classLossAssets.map(BigInt)
+        .reduce((a, b) => a + b);
+    const [rentAssets, alone] = [1_000_000n, leaseLot("0", "large", 1_000_000n, 2)];
+    const exit = { ...alone.letting!.terms.exit, terminationFeeAssets: 10n + rentAssets / 10n };
+    const dearer = { ...alone, letting: { ...alone.letting!, terms: { ...alone.letting!.terms, exit } } };
+    expect(findLoss(dearer)).to.be.below(findLoss(alone));
+    expect(findLoss(leaseLot("0", "large", rentAssets, 3))).to.be.below(findLoss(alone));
+    expect(findLoss({ ...alone, rents: [] })).to.equal(findLoss(alone));
+  });
+
   it("is left out in enforcement", () => {
     expect([findLeaving([small])?.scenario, findLeaving([small], "Enforcement")]).to.deep.equal(["Leaving", undefined]);
   });
