@@ -140,6 +140,8 @@ describe("the figures that a page draws", function () {
       [["api", "/v1/facilities/f/outcomes", 0], [{ ...pay(60), interestAssets: 0n, principalAssets: 0n }]],
       [["scenario", "prospect", "t"], { yieldBps: 1_000, lossBps: 2_000, ...changes["prospect"] }],
       [["scenario", "prospect", "usd", undefined], { yieldBps: 800, lossBps: 1_000 }],
+      [["api", "/v1/deployment"], { data: {} }],
+      [["api", "vault's holdings", undefined], [{ facility: "f", shares: "0", ...changes["vaultHolding"] }]],
       [["scenario", "prospect", "m"], { yieldBps: 400, lossBps: 0 }],
     ];
     return { props: { books, of, claimsApart: changes["apart"] !== undefined }, answers };
@@ -315,7 +317,18 @@ describe("the figures that a page draws", function () {
       "Repay the loan",
       "!loan to value",
     );
-    check("name the arrears", IN_ARREARS, "One: In arrears", "behind by 80.00 in all, since Dec 27, 2026");
+    check(
+      "name the arrears",
+      IN_ARREARS,
+      "One: In arrears",
+      "behind by 80.00 in all, since Dec 27, 2026",
+      "!The vault holds",
+    );
+    check(
+      "say if the account's vault has that tranche",
+      { ...IN_ARREARS, vaultHolding: { shares: "1" } },
+      "The vault holds its shares",
+    );
     check(
       "name frozen shares and the day of an old price",
       { position: { frozenShares: usd(5), valueState: "Stale", valueComputedAt: inDays(-9) } },
@@ -450,11 +463,10 @@ describe("the figures that a page draws", function () {
       "| 2,000 | your other shares | Dec 31, 2028 |",
       "!5,000",
     );
-    check(
-      "round a wait up to days",
-      { vault: { suspendedUntilAt: String(NOW + 2 * DAY_SEC + 1) } },
-      "| Jan 3, 2027 | 3 days |",
-    );
+    const suspended = (hourCount: number) => ({ vault: { suspendedUntilAt: inDays(hourCount / 24) } });
+    check("round a wait down to the nearest day", suspended(54), "| Jan 3, 2027 | 2 days |");
+    check("round one up to it", suspended(66), "| Jan 4, 2027 | 3 days |");
+    check("call a short wait a day", suspended(3), "| Jan 1, 2027 | 1 day |");
     check(
       "say why a wait is unknown",
       { vault: { isUsable: false } },

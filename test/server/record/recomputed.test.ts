@@ -152,7 +152,7 @@ describe("the service record that an audit recomputes", () => {
     it("in what follows from the lists, unless the server has unknown hours", () => {
       const gaps = [{ month: "1970-01", fromEpoch: "1", toEpoch: "2", isPending: true }];
       expect(compare(changeFirst({ nodeId: "5" }))).to.have.length(2);
-      own = { ...own, record: { ...own.record, gaps } };
+      own = { ...own, record: { ...own.record, gaps, total: { ...own.record.total, unknownHourCount: 2 } } };
       const unknown = { ...own.rows[0]!, name: nameGpu(7), service: null };
       expect(compare([...changeFirst({ nodeId: "5" }), unknown], { gpuCount: 4 })).to.deep.equal([]);
       expect(compare(changeFirst({ isSealed: true }))).to.have.length(2);
