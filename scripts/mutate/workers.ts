@@ -9,6 +9,10 @@ const WORKER = join(import.meta.dirname, "worker.ts");
 const MEMORY_LIMIT = new URL("memoryLimit.ts", import.meta.url).href;
 const MAX_MEMORY_BYTES = 1.5e9;
 
+// A process in an endless loop would not notice that its parent has ended.
+const children = new Set<ChildProcess>();
+process.on("exit", () => children.forEach((child) => child.kill("SIGKILL")));
+
 export interface Worker {
   /** Undefined if there is no answer in time. */
   run(task: Task, limitMs: number): Promise<Answer | undefined>;
@@ -29,6 +33,7 @@ export function startWorker(copy: string, variables: NodeJS.ProcessEnv = { MUTAT
       stdio: ["ignore", "ignore", "ignore", "ipc"],
     });
     child = fresh;
+    children.add(fresh.once("exit", () => children.delete(fresh)));
     if ((await answerOf(fresh)) === undefined) throw new Error("The process that runs the tests does not start.");
     return fresh;
   }
