@@ -216,9 +216,9 @@ describe("an operator", function () {
     await stage.answer();
     await open("/operator/leases");
     await button("Open").click();
-    // The terms are not folded away, and this browser has drafted them.
+    // The terms are not folded away, because only the operator can compare them with its draft.
     await page.getByRole("dialog").getByText("Time to pay", { exact: false }).first().waitFor();
-    expect(await page.getByRole("dialog").innerText()).to.not.contain("not drafted in this browser");
+    expect(await page.getByRole("dialog").innerText()).to.contain("could not be compared with your draft");
     await confirmClosing(page);
     const { terms } = await contracts().leases.lease(await contracts().leases.leaseOf(lotId));
     expect([terms.lessee, terms.payee, terms.baseRentAssets]).to.deep.equal([

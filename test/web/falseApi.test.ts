@@ -1,31 +1,15 @@
 import { expect } from "chai";
-import { ZeroAddress, ZeroHash } from "ethers";
 
 import { figureText } from "../../server/actions/figures.ts";
 import { COMMIT, JOIN } from "../../server/actions/power/delivering.ts";
-import type { LeaseDraft } from "../../server/protocol/leasing/drafts.ts";
-import { keepOwnTerms, warnOfOtherTerms } from "../../web/parts/leases/ownDrafts.ts";
 import { at, HOUR, NOW, scripted } from "../worlds/scripted.ts";
 import { replaceModules } from "./hooks.ts";
 
 describe("portal: what a false API supplies for a signature", () => {
-  const kept = new Map<string, string>();
-  const GLOBALS = {
-    location: { host: "portal.example" },
-    localStorage: { getItem: (key: string) => kept.get(key) ?? null, setItem: kept.set.bind(kept) },
-  };
-  const earlier = Object.keys(GLOBALS).map(
-    (name) => [name, Object.getOwnPropertyDescriptor(globalThis, name)] as const,
+  before(() =>
+    Object.defineProperty(globalThis, "location", { configurable: true, value: { host: "portal.example" } }),
   );
-  before(() => {
-    for (const [name, value] of Object.entries(GLOBALS))
-      Object.defineProperty(globalThis, name, { configurable: true, value });
-  });
-  after(() => {
-    for (const [name, descriptor] of earlier)
-      if (descriptor === undefined) Reflect.deleteProperty(globalThis, name);
-      else Object.defineProperty(globalThis, name, descriptor);
-  });
+  after(() => Reflect.deleteProperty(globalThis, "location"));
 
   it("is no challenge unless it signs this account in at this host", async () => {
     let message: unknown;
@@ -47,31 +31,6 @@ describe("portal: what a false API supplies for a signature", () => {
     ])
       taken.push(await askChallenge(at("me").toLowerCase()).then(Boolean, () => false));
     expect(taken).to.deep.equal([true, false, false, false]);
-  });
-
-  it("gets a warning if it is not a draft of this browser", () => {
-    const terms: LeaseDraft["terms"] = {
-      ...{ lotId: "1", lessee: at("lessee"), payee: at("me"), asset: at("asset"), pricing: "TakeOrPay" },
-      ...{ startAt: String(NOW), periodCount: 12, baseRentAssets: "7000", gpuHourRateAssets: "0" },
-      index: { source: ZeroAddress, participationBps: 0, floorAssets: "0", capAssets: "0" },
-      efficiency: { metric: "None", targetUnits: 0, sharedBps: 0, maxBps: 0, kWhRateAssets: "0" },
-      payment: { dueSec: 0, lateFeeBps: 0, cureSec: 0, prepaidMonthCount: 0, depositAssets: "0" },
-      exit: {
-        minPeriodCount: 12,
-        noticeSec: 0,
-        renewalPeriodCount: 0,
-        renewalRentBps: 0,
-        terminationFeeAssets: "0",
-        purchaseAssets: "0",
-      },
-      ...{ sla: [], tripleNet: false, relatedParty: false, lesseeBucket: 0, countries: [] },
-      ...{ documentHash: ZeroHash, salt: ZeroHash },
-    };
-    const renewing = { ...terms, exit: { ...terms.exit, renewalPeriodCount: 228, renewalRentBps: 1 } };
-    expect(warnOfOtherTerms(terms)).to.have.length(1);
-    keepOwnTerms(terms);
-    keepOwnTerms({ ...terms, lotId: "2" });
-    expect([terms, renewing].map((one) => warnOfOtherTerms(one).length)).to.deep.equal([0, 1]);
   });
 
   it("does not decide the hours, price, kind or payer of power", async () => {

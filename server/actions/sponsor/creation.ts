@@ -2,16 +2,23 @@ import { zeroPadValue, type Log } from "ethers";
 
 import { creationOf } from "../../model/deal/creation.ts";
 import { raiseEndOf } from "../../model/deal/raiseEnd.ts";
+import type { Deal } from "../../model/dealFile.ts";
 import { facilityTermsOf } from "../../model/dealTerms.ts";
+import { FACILITY_STATES } from "../../protocol/deal.ts";
 import { CREATION_TOPICS, rebuildCreation } from "../../protocol/financing/creationCall.ts";
 import type { Listing } from "../../protocol/financing/listing.ts";
 import { MissingHistory } from "../../protocol/history.ts";
+import { demand } from "../../protocol/refusal.ts";
 import { hintedLogs } from "../../protocol/searches.ts";
+import type { Application } from "../../schemas/applications.ts";
+import type { Unit } from "../../wording/refusals/telling.ts";
 import type { ActionContext } from "../action.ts";
-import type { Dossier } from "./dossier.ts";
+
+/** An application with its deal, read from its file, and its token. */
+type Filed = Omit<Application, "deal"> & { readonly deal: Deal; readonly unit: Unit };
 
 /** The call to the factory that an application asks for. */
-export function encodeCreation({ deployment }: ActionContext, dossier: Dossier, listings: readonly Listing[]): string {
+export function encodeCreation({ deployment }: ActionContext, dossier: Filed, listings: readonly Listing[]): string {
   const { deal, sponsor, asset, payees } = dossier;
   return creationOf({
     addresses: deployment.addresses,
@@ -27,8 +34,8 @@ export function encodeCreation({ deployment }: ActionContext, dossier: Dossier, 
   });
 }
 
-/** Whether a facility has exactly the terms of its application. A portal can have shown the issuer another file. */
-export async function isCreatedAsFiled(context: ActionContext, dossier: Dossier, facility: string): Promise<boolean> {
+/** The call that created a facility, and the lots that it listed. */
+export async function readCreation(context: ActionContext, facility: string) {
   const { facilities } = context.contracts;
   const filter = { address: facilities.target as string, topics: [CREATION_TOPICS, [zeroPadValue(facility, 32)]] };
   const findCreated = (logs: readonly Log[]) => logs.find(({ topics }) => topics[0] === CREATION_TOPICS[0]);
@@ -37,9 +44,24 @@ export async function isCreatedAsFiled(context: ActionContext, dossier: Dossier,
   const created = findCreated(logs);
   if (created === undefined) throw new MissingHistory("it does not give the event that created the facility");
   // The sponsor can change the rules for letting later, which emits their event again.
-  const { call, listings } = rebuildCreation(logs.filter((log) => log.transactionHash === created.transactionHash));
+  return rebuildCreation(logs.filter((log) => log.transactionHash === created.transactionHash));
+}
+
+/**
+ * Refuses a facility that can still take lots, unless it has exactly the terms of its application. A portal can have shown
+ * the issuer another file.
+ */
+export async function demandCreatedAsFiled(context: ActionContext, dossier: Filed): Promise<void> {
+  const { facility } = dossier;
+  if (facility === null) return;
+  const state = FACILITY_STATES[Number(await context.contracts.facility(facility).state())];
+  if (state !== "Raising" && state !== "Funding") return;
+  const { call, listings } = await readCreation(context, facility);
   const filed = dossier.lotIds
     .map(BigInt)
     .map((lotId) => listings.find((one) => one.lotId === lotId) ?? { lotId, leaseId: 0n });
-  return call === encodeCreation(context, dossier, filed);
+  demand(call === encodeCreation(context, dossier, filed), "Application_OtherTerms", {
+    en: `${facility} was created with other terms than the application's deal file. Nothing was signed. Pledge no lot to it, and tell the issuer.`,
+    ja: `${facility}は、申請の案件ファイルと異なる条件で作成されています。署名は行われていません。ロットを担保提供せず、発行者に連絡してください。`,
+  });
 }

@@ -22,6 +22,7 @@ import { APPLYING } from "./applying.ts";
 import { planApproval, proposalTexts, requestClauses, requestOf, type Request } from "./approval.ts";
 import type { Clause } from "./callWords.ts";
 import { differencesOf, lettingsOf, wantedLot, type Dossier } from "./dossier.ts";
+import { readCreation } from "./creation.ts";
 import { filedPriceText } from "./filedPrice.ts";
 import { ownerWarnings } from "./platform.ts";
 import { preparationsOf, type Preparation } from "./preparations.ts";
@@ -204,6 +205,11 @@ async function curveLines({ contracts }: ActionContext, { deal }: Dossier): Prom
   return lines;
 }
 
+const NOT_COMPARED = {
+  en: "The facility's terms above could not be compared with the file that you submitted. Read them before you sign.",
+  ja: "上記の案件の条件は、提出したファイルと照合できていません。署名する前に確認してください。",
+};
+
 async function facilityStages(
   context: ActionContext,
   dossier: Dossier,
@@ -223,7 +229,14 @@ async function facilityStages(
     by: "sponsor",
     title: PUBLISH,
     command: `sponsor prospectus --application ${applicationId} --api`,
-    plan: (own) => planProspectus(own, dossier),
+    // Only a page uses this plan, and a browser keeps no copy of what the sponsor submitted.
+    async plan(own) {
+      const creation = { to: own.deployment.addresses.facilities, data: (await readCreation(own, address)).call };
+      const clauses = await requestClauses(own, dossier, { office: "issuer", calls: [creation] });
+      const { effects, warnings = [], ...plan } = await planProspectus(own, dossier);
+      const terms = clauses.map(({ label, text }) => ({ label, after: text }));
+      return { ...plan, effects: [...effects, ...terms], warnings: [NOT_COMPARED, ...warnings] };
+    },
   };
   const isPublished = (await versionCountOf(context, address)) > 0;
   const names = [

@@ -14,7 +14,6 @@ import { counted } from "../../protocol/plural.ts";
 import type { ActionContext, Plan } from "../action.ts";
 import { exitFormatterOf } from "../earlyExit.ts";
 import { fetchVersions, planVersion } from "../prospectuses.ts";
-import { isCreatedAsFiled } from "./creation.ts";
 import { listedDocuments } from "./documents.ts";
 import { differencesOf, inToken, type Dossier } from "./dossier.ts";
 import { findEarlyExit } from "./earlyExit.ts";
@@ -33,10 +32,6 @@ export async function planProspectus(
   demand(facility !== null && (await versionCountOf(context, facility)) === 0, "Prospectus_NotFirst", {
     en: "This needs a facility that the issuer has created, and that has no prospectus yet. Publish a later version from a file of your own.",
     ja: "作成済みで、目論見書がまだない案件が必要です。次の版は、ご自身のファイルから公開してください。",
-  });
-  demand(await isCreatedAsFiled(context, dossier, facility), "Application_OtherTerms", {
-    en: `${facility} was created with other terms than the application's deal file. Nothing was signed. Do not draw on it, and tell the issuer.`,
-    ja: `${facility}は、申請の案件ファイルと異なる条件で作成されています。署名は行われていません。引き出しは行わず、発行者に連絡してください。`,
   });
   const documents = await listedDocuments(context, dossier, added);
   const budgets = budgetRowsOf(dossier.deal, dossier.lotIds, unit.decimalCount);

@@ -9,8 +9,9 @@ import { proposeLoan } from "../../../server/actions/operator/loanProposal.ts";
 import { dealTextOf, openApplicationOf } from "../../../server/actions/operator/loans.ts";
 import { appliedLoanOf, planApply, planLoanDraw, planRestOfApply } from "../../../server/actions/operator/loanSteps.ts";
 import { priceFormatter } from "../../../server/actions/operator/price.ts";
+import { demandCreatedAsFiled } from "../../../server/actions/sponsor/creation.ts";
 import { dossierOf } from "../../../server/actions/sponsor/dossier.ts";
-import { planProspectus } from "../../../server/actions/sponsor/prospectus.ts";
+import { progressOf } from "../../../server/actions/sponsor/progress.ts";
 import { tryPlan } from "../../../server/actions/trial.ts";
 import { apiAt } from "../../../server/base/apiClient.ts";
 import { codeOf } from "../../../server/base/failure.ts";
@@ -375,9 +376,16 @@ describe("operator borrow", function () {
         { deal: { ...deal, auction: { ...deal.auction, floorBps: 1 } } },
         { operator: lender.address },
       ])
-        expect(await planProspectus(own, { ...dossier, ...other }).catch(codeOf)).to.equal("Application_OtherTerms");
+        expect(await demandCreatedAsFiled(own, { ...dossier, ...other }).catch(codeOf)).to.equal(
+          "Application_OtherTerms",
+        );
       const deployment = { ...own.deployment, addresses: { ...own.deployment.addresses, gate: lender.address } };
-      expect(await appliedLoanOf({ ...own, deployment }, applicationId)).to.equal(undefined);
+      expect(await dossierOf({ ...own, deployment }, applicationId).catch(codeOf)).to.equal("Application_OtherTerms");
+      // A page cannot compare the file, so it shows the facility's fees and their payees.
+      const moves = (await progressOf(own, dossier)).stages.flatMap((stage) => stage.moves ?? []);
+      const { effects, warnings } = await moves.find(({ command }) => command.includes("prospectus"))!.plan!(own);
+      expect(figureText(effects.find(({ label }) => label.en === "Fee 1")!.after)).to.contain(payees[0]);
+      expect(warnings![0]!.en).to.contain("could not be compared");
       const onDay = (dayCount: number) => {
         const getBlock = () => Promise.resolve({ timestamp: Number(loan.closingAt) + dayCount * DAY_SEC });
         const { provider } = world;

@@ -22,12 +22,16 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { leasesWords } from "./leasesWords.ts";
 import { Mark } from "../fleet/Mark.tsx";
 import { useMoneyOf } from "../fleet/money.ts";
-import { warnOfOtherTerms } from "./ownDrafts.ts";
 import { RentText } from "./RentText.tsx";
 import { TermsList } from "./TermsList.tsx";
 
 /** A signature arrives without a block. */
 const LOOK_MS = 5_000;
+/** An operator signs nothing before it opens a lease, and a browser keeps no copy of what it drafted. */
+const NOT_COMPARED = {
+  en: "The server has supplied these terms, and they could not be compared with your draft. Read them before you open the lease.",
+  ja: "この条件はサーバーから取得したもので、ご自身の契約案と照合できていません。リースを開始する前に確認してください。",
+};
 
 interface DraftsPartProps {
   account: string;
@@ -123,7 +127,7 @@ export function DraftActs({ draft, account }: DraftActsProps) {
           action={{
             ...planned(words.openTitle(terms.lotId), async (context) => {
               const plan = await planOpening(context, draft);
-              return { ...plan, warnings: [...warnOfOtherTerms(terms), ...(plan.warnings ?? [])] };
+              return { ...plan, warnings: [NOT_COMPARED, ...(plan.warnings ?? [])] };
             }),
             closesWhenDone: true,
           }}

@@ -30,7 +30,6 @@ import { draftWords } from "./draftWords.ts";
 import type { Money } from "../../../parts/fleet/money.ts";
 import { ClausesPart } from "./ClausesPart.tsx";
 import { Commitment } from "../../../parts/leases/Commitment.tsx";
-import { keepOwnTerms } from "../../../parts/leases/ownDrafts.ts";
 import { Field, type FormHold } from "./Field.tsx";
 
 /** The fields that are not folded. */
@@ -124,7 +123,6 @@ export function DraftForm({ lots, dollar, onDone }: DraftFormProps) {
     if (terms === undefined || refused.length > 0) return;
     setSending(true);
     try {
-      keepOwnTerms(terms);
       await sendApiRequest("POST", "/v1/lease-drafts", { terms });
       await client.invalidateQueries({ queryKey: [API_KEY] });
       onDone();
