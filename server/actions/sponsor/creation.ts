@@ -3,14 +3,14 @@ import { zeroPadValue, type Log } from "ethers";
 import { creationOf } from "../../model/deal/creation.ts";
 import { raiseEndOf } from "../../model/deal/raiseEnd.ts";
 import type { Deal } from "../../model/dealFile.ts";
-import { facilityTermsOf } from "../../model/dealTerms.ts";
+import { calendarOf, facilityTermsOf } from "../../model/dealTerms.ts";
 import { FACILITY_STATES } from "../../protocol/deal.ts";
 import { CREATION_TOPICS, rebuildCreation } from "../../protocol/financing/creationCall.ts";
 import type { Listing } from "../../protocol/financing/listing.ts";
 import { MissingHistory } from "../../protocol/history.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { hintedLogs } from "../../protocol/searches.ts";
-import type { Application } from "../../schemas/applications.ts";
+import { DEAL_RULES, type Application } from "../../schemas/applications.ts";
 import type { Unit } from "../../wording/refusals/telling.ts";
 import type { ActionContext } from "../action.ts";
 
@@ -18,7 +18,12 @@ import type { ActionContext } from "../action.ts";
 type Filed = Omit<Application, "deal"> & { readonly deal: Deal; readonly unit: Unit };
 
 /** The call to the factory that an application asks for. */
-export function encodeCreation({ deployment }: ActionContext, dossier: Filed, listings: readonly Listing[]): string {
+export function encodeCreation(
+  { deployment }: ActionContext,
+  dossier: Filed,
+  listings: readonly Listing[],
+  raiseUntilAt = raiseEndOf(dossier.deal),
+): string {
   const { deal, sponsor, asset, payees } = dossier;
   return creationOf({
     addresses: deployment.addresses,
@@ -28,7 +33,7 @@ export function encodeCreation({ deployment }: ActionContext, dossier: Filed, li
     asset,
     assetDecimalCount: dossier.unit.decimalCount,
     terms: facilityTermsOf(deal, payees),
-    raiseUntilAt: raiseEndOf(deal),
+    raiseUntilAt,
     facilityNumber: Number(dossier.applicationId),
     listings,
   });
@@ -60,8 +65,17 @@ export async function demandCreatedAsFiled(context: ActionContext, dossier: File
   const filed = dossier.lotIds
     .map(BigInt)
     .map((lotId) => listings.find((one) => one.lotId === lotId) ?? { lotId, leaseId: 0n });
-  demand(call === encodeCreation(context, dossier, filed), "Application_OtherTerms", {
-    en: `${facility} was created with other terms than the application's deal file. Nothing was signed. Pledge no lot to it, and tell the issuer.`,
-    ja: `${facility}は、申請の案件ファイルと異なる条件で作成されています。署名は行われていません。ロットを担保提供せず、発行者に連絡してください。`,
-  });
+  // Up to version 0.6.0, every raise ended on the deal's first day.
+  const endsAt = [
+    raiseEndOf(dossier.deal),
+    ...(dossier.dealRules === DEAL_RULES ? [] : [calendarOf(dossier.deal).fundedAt]),
+  ];
+  demand(
+    endsAt.some((endAt) => call === encodeCreation(context, dossier, filed, endAt)),
+    "Application_OtherTerms",
+    {
+      en: `${facility} was created with other terms than the application's deal file. Nothing was signed. Pledge no lot to it, and tell the issuer.`,
+      ja: `${facility}は、申請の案件ファイルと異なる条件で作成されています。署名は行われていません。ロットを担保提供せず、発行者に連絡してください。`,
+    },
+  );
 }

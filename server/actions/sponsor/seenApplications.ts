@@ -1,6 +1,6 @@
 import { id } from "ethers";
 
-import type { Application } from "../../schemas/applications.ts";
+import { DEAL_RULES, type Application } from "../../schemas/applications.ts";
 import type { ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
 import { forget, isSeen, remember, rememberOnly, seenUnder, unseen, type Facts } from "../seen.ts";
@@ -18,7 +18,7 @@ function describeApplication(application: Application): Facts {
   return {
     title,
     "the deal file's hash": id(deal.toWellFormed()),
-    "the edition of its rules": String(dealRules ?? 0),
+    "the edition of its rules": String(dealRules ?? "none"),
     token: asset,
     sponsor,
     operator,
@@ -29,11 +29,14 @@ function describeApplication(application: Application): Facts {
   };
 }
 
-/** A portal whose database was restored can give an id again, so a submission replaces what the id stood for. */
+/**
+ * A portal whose database was restored can give an id again, so a submission replaces what the id stood for. The sponsor
+ * has checked its file by today's rules, and earlier ones read other amounts from it.
+ */
 export function rememberSubmission(context: ActionContext, application: Application): void {
   const { applicationId } = application;
   forget(context, lotsNameOf(applicationId));
-  rememberOnly(context, nameOf(applicationId), describeApplication(application));
+  rememberOnly(context, nameOf(applicationId), describeApplication({ ...application, dealRules: DEAL_RULES }));
 }
 
 /** Refuses another application than its id stands for. */

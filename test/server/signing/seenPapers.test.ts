@@ -18,7 +18,7 @@ import {
 } from "../../../server/actions/sponsor/seenApplications.ts";
 import { checkShown, forgetRequest, rememberRequests } from "../../../server/cli/papers/shownRequests.ts";
 import type { CredentialRequest } from "../../../server/schemas/credentials.ts";
-import type { Application } from "../../../server/schemas/applications.ts";
+import { DEAL_RULES, type Application } from "../../../server/schemas/applications.ts";
 import { termsFromFields, USUAL as USUAL_FIELDS } from "../../../server/wording/draftFields.ts";
 import { DAY, NOW, at, casesOf, openMemory, type Answers } from "../../worlds/scripted.ts";
 
@@ -85,7 +85,15 @@ describe("the application that an id stands for", () => {
     lessees: [at("lessee")],
     payees: [],
   };
-  const USUAL = { applicationId: "1", title: "Deal", deal: "{}", submittedAt: "5", lotIds: ["1", "2"], ...parties };
+  const USUAL = {
+    applicationId: "1",
+    title: "Deal",
+    deal: "{}",
+    dealRules: DEAL_RULES,
+    submittedAt: "5",
+    lotIds: ["1", "2"],
+    ...parties,
+  };
   const using =
     (command: (context: ActionContext, application: Application) => unknown) =>
     (changes: object = {}): Command =>
@@ -115,6 +123,9 @@ describe("the application that an id stands for", () => {
     submittedAt: "6",
   }))
     check(`is refused if its field ${field} has changed`, [read(), read({ [field]: value })], CHANGED);
+  const older = { dealRules: undefined };
+  check("is read by today's rules, whatever the portal answers to a submission", [submit(older), read(older)], CHANGED);
+  check("tells no edition of its rules from edition 0", [read(older), read({ dealRules: 0 })], CHANGED);
   check("is the same with other lots", [submit(), read(otherLots)], "");
   check("binds no other id", [submit(), read({ applicationId: "2", title: "Other" })], "");
   check("is replaced by a submission", [read(), submit({ title: "Other" }), read()], CHANGED);
