@@ -7,6 +7,7 @@ import { filingAt } from "../../protocol/filingAt.ts";
 import { lotValueOf } from "../../protocol/lotValue.ts";
 import { unpackMeter } from "../../protocol/telemetry/meter.ts";
 import { BPS, DAY_SEC, EPOCH_SEC } from "../../protocol/units.ts";
+import type { LotMeterRecord } from "../../schemas/api.ts";
 import { OBSTACLE_WORDS, obstacleText } from "../../wording/obstacleWords.ts";
 import { percentDownText, percentExactText } from "../../wording/ratios.ts";
 import type { Unit } from "../../wording/refusals/telling.ts";
@@ -55,9 +56,18 @@ export function warnOfFirstTests(context: ActionContext, address: string, unit: 
 }
 
 /** The reporting covenant that a lot would break by its last week, even if all its GPUs report now. */
-export function warnOfDarkWeek({ contracts }: ActionContext, address: string, lotId: bigint): Promise<Text[]> {
-  const covenants = contracts.facility(address).covenants();
-  return orUnchecked(covenants.then(({ minCoverageBps }) => testWeeks(contracts, [lotId], minCoverageBps)));
+export function warnOfDarkWeek(context: ActionContext, address: string, lotId: bigint): Promise<Text[]> {
+  const covenants = context.contracts.facility(address).covenants();
+  const listMeters: ListMeters = async (from, to) =>
+    (
+      await context.api?.request<{ items: LotMeterRecord[] }>(
+        "GET",
+        `v1/lots/${lotId}/meters?step=day&from=${from}&to=${to}`,
+      )
+    )?.items ?? [];
+  return orUnchecked(
+    covenants.then(({ minCoverageBps }) => testWeeks(context.contracts, [lotId], minCoverageBps, listMeters)),
+  );
 }
 
 async function testFacility(context: ActionContext, address: string, unit: Unit): Promise<Text[]> {
@@ -114,8 +124,16 @@ async function testLots(
   return (await Promise.all(lotIds.map(testLot))).flat();
 }
 
+/** The API's meters of the only lot, by day. Each spares a search of the chain, and a false one can only hide a note. */
+type ListMeters = (fromEpoch: bigint, toEpoch: bigint) => Promise<LotMeterRecord[]>;
+
 /** Tests the weeks up to the two newest reported midnights, because the keeper takes the newest that is Final. */
-async function testWeeks(contracts: Contracts, lotIds: readonly bigint[], minCoverageBps: bigint): Promise<Text[]> {
+async function testWeeks(
+  contracts: Contracts,
+  lotIds: readonly bigint[],
+  minCoverageBps: bigint,
+  listMeters?: ListMeters,
+): Promise<Text[]> {
   if (minCoverageBps === 0n) return [];
   const { telemetry } = contracts;
   const [lastEpoch, firstEpochs] = await Promise.all([
@@ -124,11 +142,18 @@ async function testWeeks(contracts: Contracts, lotIds: readonly bigint[], minCov
   ]);
   const isCounted = (firstEpoch: bigint, epoch: bigint) => firstEpoch > 0n && firstEpoch <= epoch;
   const newestDay = ((lastEpoch + 1n) * EPOCH_SEC) / DAY_SEC;
+  const findEpoch = (dayIndex: number) => ((newestDay - BigInt(dayIndex)) * DAY_SEC) / EPOCH_SEC - 1n;
+  const listed = (await listMeters?.(findEpoch(COVERAGE_DAYS), findEpoch(0)).catch(() => [])) ?? [];
+  const readCounts = async (epoch: bigint): Promise<Map<bigint, { reportingCount: bigint }>> => {
+    const { meter } = listed.find((one) => one.epoch === String(epoch)) ?? {};
+    if (meter === undefined) return await readMeters(contracts, epoch);
+    return new Map([[lotIds[0]!, { reportingCount: BigInt(meter.reportingCount) }]]);
+  };
   const midnights = await Promise.all(
     Array.from({ length: COVERAGE_DAYS + 1 }, async (_, dayIndex) => {
-      const epoch = ((newestDay - BigInt(dayIndex)) * DAY_SEC) / EPOCH_SEC - 1n;
+      const epoch = findEpoch(dayIndex);
       const isRead = firstEpochs.some((first) => isCounted(first, epoch)) && !(await telemetry.skipped(epoch));
-      return { epoch, meters: isRead ? await readMeters(contracts, epoch) : undefined };
+      return { epoch, meters: isRead ? await readCounts(epoch) : undefined };
     }),
   );
   const testLot = async (lotId: bigint, place: number): Promise<Text[]> => {

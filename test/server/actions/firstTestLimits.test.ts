@@ -131,6 +131,14 @@ describe("the covenants that a facility would break if its funding ended now", (
     checkWeek("count the newest midnight", darkAt(0), DARK);
     checkWeek("count the eighth, while the newest may not be Final", darkAt(7), DARK);
     checkWeek("do not count both in one week", reporting(3, 10, 10, 10, 10, 10, 10, 3), "");
+    const serving = (request: () => Promise<object>) => ({ api: { request } });
+    const items = [{ epoch: String(midnight(2)), meter: { reportingCount: 2 } }];
+    checkWeek(
+      "take the midnights that an API has",
+      serving(() => Promise.resolve({ items })),
+      DARK,
+    );
+    checkWeek("read the others from the chain", { ...darkAt(0), ...serving(() => Promise.reject(new Error())) }, DARK);
     checkWeek("count a lot that a report lacks as dark", reporting(null), "[85.71% 90%]");
     checkWeek("count the lot's first hour", { ...darkAt(3), "telemetry.firstEpoch": midnight(3) }, DARK);
     checkWeek("count no midnight before it", { ...darkAt(3), "telemetry.firstEpoch": midnight(3) + 1n }, "");
