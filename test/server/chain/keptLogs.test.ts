@@ -76,6 +76,14 @@ describe("the searches that are kept on the disk", () => {
     expect(await run()).to.deep.equal([...OLD_BLOCKS, ...later]);
   });
 
+  it("give a search that ends at an old block the events of that block, and no later ones", async () => {
+    const toBlock = 400 * DAY;
+    chain.add(toBlock + 1);
+    await run();
+    const logs = await providers[0]!.getLogs({ ...LOTS, fromBlock: DEPLOYMENT.startBlock, toBlock });
+    expect(logs.map(({ blockNumber }) => blockNumber)).to.deep.equal([1_000, toBlock]);
+  });
+
   it("serve the other system contracts too, and a program's second search costs a few calls", async () => {
     const search = await start();
     await search();

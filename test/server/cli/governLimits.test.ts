@@ -603,6 +603,10 @@ describe("the limits of rackbond govern", () => {
       }
       write({ meta: { ...meta, description: "Subscribe" } });
       expect(() => demandReplaceable(file, 1)).to.throw("another command");
+      write({ meta: { ...meta, name: "invest subscribe", description: "Subscribe" } });
+      expect(() => demandReplaceable(file, 1)).to.throw("another command");
+      write({ meta: { ...meta, name: "Rackbond", description: "Set the fee" } });
+      demandReplaceable(file, 1);
     } finally {
       rmSync(folder, { recursive: true });
     }

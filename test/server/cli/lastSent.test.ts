@@ -86,6 +86,15 @@ describe("commands that follow each other behind a late node", function () {
     expect((await run("invest mint --amount 6")).code).to.equal(0);
   });
 
+  it("take the newest of several accounts' records", () => {
+    const files = [2_000, 1_000, 3_000].map((ageMs, nonce) => {
+      const file = join(world.folder, `account-${nonce}.last`);
+      writeFileSync(file, JSON.stringify({ nonce, atMs: Date.now() - ageMs }));
+      return file;
+    });
+    expect(readLastSent(files)).to.have.property("nonce", 1);
+  });
+
   it("succeed if no folder can be written", async () => {
     mkdirSync(join(world.folder, "none"));
     writeFileSync(join(world.folder, "none", "file"), "");
