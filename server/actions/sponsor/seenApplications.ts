@@ -3,7 +3,7 @@ import { id } from "ethers";
 import { DEAL_RULES, type Application } from "../../schemas/applications.ts";
 import type { ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
-import { forget, isSeen, remember, rememberOnly, seenUnder, unseen, type Facts } from "../seen.ts";
+import { isSeen, remember, rememberOnly, seenUnder, unseen, type Facts } from "../seen.ts";
 
 // An application's id stands for the deal and the parties that the account submitted or first read. Its operator may
 // name other lots, so those are the ones that the account has named or was last shown.
@@ -29,14 +29,9 @@ function describeApplication(application: Application): Facts {
   };
 }
 
-/**
- * A portal whose database was restored can give an id again, so a submission replaces what the id stood for. The sponsor
- * has checked its file by today's rules, and earlier ones read other amounts from it.
- */
-export function rememberSubmission(context: ActionContext, application: Application): void {
-  const { applicationId } = application;
-  forget(context, lotsNameOf(applicationId));
-  rememberOnly(context, nameOf(applicationId), describeApplication({ ...application, dealRules: DEAL_RULES }));
+/** The sponsor has checked its file by today's rules, and earlier ones read other amounts from it. */
+export function bindSubmission(context: ActionContext, application: Application): Promise<void> {
+  return bindApplication(context, { ...application, dealRules: DEAL_RULES });
 }
 
 /** Refuses another application than its id stands for. */

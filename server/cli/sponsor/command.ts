@@ -175,10 +175,12 @@ async function show(context: KeyContext, { application, api, save }: Flags): Pro
   process.stderr.write(plainLines(unread.map(({ en }) => `Note: ${en}`)));
   const { deal: _deal, unit: _unit, file, ...facts } = dossier;
   const { stages, warnings: differences } = await progressOf(context, dossier);
-  const warnings = [...differences, ...(await compareLots(context, dossier))];
-  // An operator keeps being told if the portal has other lots than it named.
-  if (dossier.lotIds.length > 0 && dossier.operator !== context.account)
-    rememberLots(context, dossier.applicationId, dossier.lotIds);
+  const otherLots = await compareLots(context, dossier);
+  const warnings = [...differences, ...otherLots];
+  // An operator keeps being told if the portal has other lots than it named, and gets no steps for them.
+  const isOperator = dossier.operator === context.account;
+  const hasMoves = !isOperator || otherLots.length === 0;
+  if (dossier.lotIds.length > 0 && !isOperator) rememberLots(context, dossier.applicationId, dossier.lotIds);
   try {
     if (save !== undefined && !context.isDryRun) writeFileSync(save, `${file.trimEnd()}\n`, { flag: "wx" });
   } catch (error) {
@@ -188,7 +190,11 @@ async function show(context: KeyContext, { application, api, save }: Flags): Pro
     process.stderr.write(
       "Warning: This application keeps the deal that an earlier version read from its file. Commands read the saved file by today's rules, so take its credit report from the application's page in the portal.\n",
     );
-  const told = stages.map((stage) => ({ name: stage.name, state: stage.state, lines: stageLines(stage, api) }));
+  const told = stages.map((stage) => ({
+    name: stage.name,
+    state: stage.state,
+    lines: stageLines(hasMoves ? stage : { ...stage, moves: [] }, api),
+  }));
   return {
     json: { ...facts, stages: told, warnings: warnings.map(({ en }) => en) },
     lines: [

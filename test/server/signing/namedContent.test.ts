@@ -351,7 +351,7 @@ describe("the lines of 0.8.0's guides, unchanged", () => {
       expect(await drafting(await submitted("plain"), "--dry-run", fresh)).to.include("nothing to compare");
     });
 
-    it("is refused with what differs, until the named file is deleted or its id is given again", async () => {
+    it("is refused with what differs, until the named file is deleted", async () => {
       const applicationId = await submitted("changed");
       changing(applicationId, { payees: [STRANGER.address] });
       const { said } = await show(applicationId);
@@ -360,10 +360,25 @@ describe("the lines of 0.8.0's guides, unchanged", () => {
       expect((await show(applicationId)).code).to.equal(0);
       changes = {};
       expect((await show(applicationId)).code).to.equal(1);
-      expect(await submitted("changed")).to.equal(applicationId);
-      expect((await show(applicationId)).code).to.equal(0);
-      changing(applicationId, { payees: [STRANGER.address] });
-      expect((await show(applicationId)).code).to.equal(1);
+    });
+
+    it("is read by the rules under which it was first shown, and warns of earlier ones", async () => {
+      const lots = [{ model: MODEL.name, gpus: 8, country: "US", cost: "200000", lease: { rent: "$12,000" } }];
+      const applicationId = await submitted("rules", "", { lots, classes: [{ principal: "50000", coupon: "8,5%" }] });
+      expect((await show(applicationId)).out).to.not.include("earlier version");
+      rmSync(join(s.folder, ".rackbond", "seen"), { recursive: true });
+      changing(applicationId, { dealRules: "none" as never });
+      expect((await show(applicationId)).out).to.include("read by the rules of an earlier version");
+    });
+
+    it("gives its operator no next step for other lots than it named", async () => {
+      const applicationId = await submitted("swapped");
+      await drafting(applicationId);
+      expect((await show(applicationId)).out).to.include("Next (");
+      changing(applicationId, { lotIds: ["1"] });
+      expect((await show(applicationId)).out)
+        .to.include("and are now 1")
+        .and.not.include("Next (");
     });
 
     for (const title of [1, { long: "x".repeat(10_000) }])

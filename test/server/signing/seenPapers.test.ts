@@ -13,7 +13,7 @@ import {
   compareLots,
   demandShownLots,
   rememberLots,
-  rememberSubmission,
+  bindSubmission,
   warnIfUnread,
 } from "../../../server/actions/sponsor/seenApplications.ts";
 import { checkShown, forgetRequest, rememberRequests } from "../../../server/cli/papers/shownRequests.ts";
@@ -100,7 +100,7 @@ describe("the application that an id stands for", () => {
     (context) =>
       command(context, { ...USUAL, ...changes } as unknown as Application);
   const [submit, read, compare, approve] = [
-    using(rememberSubmission),
+    using(bindSubmission),
     using(bindApplication),
     using(compareLots),
     using(demandShownLots),
@@ -128,7 +128,8 @@ describe("the application that an id stands for", () => {
   check("tells no edition of its rules from edition 0", [read(older), read({ dealRules: 0 })], CHANGED);
   check("is the same with other lots", [submit(), read(otherLots)], "");
   check("binds no other id", [submit(), read({ applicationId: "2", title: "Other" })], "");
-  check("is replaced by a submission", [read(), submit({ title: "Other" }), read()], CHANGED);
+  check("is not replaced by the answer to another submission", [submit(), submit({ title: "Other" })], CHANGED);
+  check("may be submitted again", [submit(), submit(), read()], "");
 
   check("has the lots that were first shown", [compare({ lotIds: [] }), compare(), compare(), approve()], "");
   check("does not warn of them", [compare(), compare()], "");
@@ -140,7 +141,6 @@ describe("the application that an id stands for", () => {
     CHANGED,
   );
   check("has only the lots that were named last", [name(), name(otherLots), approve()], CHANGED);
-  check("has no lots after a submission", [name(), submit(), approve(otherLots)], "");
 });
 
 describe("the request for a credential that a holder stands for", () => {
