@@ -39,7 +39,7 @@ export async function bindApplication(context: ActionContext, application: Appli
   const { memory } = context;
   if (memory === undefined) return;
   const [name, facts] = [nameOf(application.applicationId), describeApplication(application)];
-  const remedy = `An application never changes, so tell the platform. If it has restored its database and given this id again, delete ${memory.fileOf(name)}, and read the application with rackbond sponsor show.`;
+  const remedy = `An application never changes, so tell the platform. If it has restored its database and given this id again, delete ${memory.fileOf(name)}, and repeat your submission, or read the application with rackbond sponsor show.`;
   if (!(await isSeen(context, name, facts, remedy))) remember(context, name, facts);
 }
 
@@ -65,6 +65,6 @@ export async function compareLots(context: ActionContext, { applicationId, lotId
   const seen = (await seenUnder(context, lotsNameOf(applicationId))).at(-1)?.["lots"];
   if (seen === undefined && lotIds.length > 0) rememberLots(context, applicationId, lotIds);
   if (seen === undefined || seen === lotIds.join()) return [];
-  const en = `The lots of application ${applicationId} were ${seen} on this machine, and are now ${lotIds.join() || "none"}. Ask its operator whether it has named others.`;
+  const en = `The lots of application ${applicationId} were ${seen} on this machine, and are now ${lotIds.join() || "none"}. Ask its operator whether it has named others. As its operator, name the lots again with: rackbond sponsor draft`;
   return [{ en, ja: en }];
 }

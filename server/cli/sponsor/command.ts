@@ -177,9 +177,9 @@ async function show(context: KeyContext, { application, api, save }: Flags): Pro
   const { stages, warnings: differences } = await progressOf(context, dossier);
   const otherLots = await compareLots(context, dossier);
   const warnings = [...differences, ...otherLots];
-  // An operator keeps being told if the portal has other lots than it named, and gets no steps for them.
+  // An operator keeps being told if the portal has other lots than it named, and gets no steps to let them.
   const isOperator = dossier.operator === context.account;
-  const hasMoves = !isOperator || otherLots.length === 0;
+  const hasMoves = !isOperator || dossier.facility !== null || otherLots.length === 0;
   if (dossier.lotIds.length > 0 && !isOperator) rememberLots(context, dossier.applicationId, dossier.lotIds);
   try {
     if (save !== undefined && !context.isDryRun) writeFileSync(save, `${file.trimEnd()}\n`, { flag: "wx" });
