@@ -236,7 +236,7 @@ describe("an operator", function () {
     await maintenance.getByLabel("Hours", { exact: true }).fill("4");
     await maintenance.getByText("a window needs two days of notice").waitFor();
     await maintenance.getByLabel("From (UTC)").fill(`${await dayIn(5)}T02:00`);
-    await maintenance.getByLabel("Reason").selectOption("Cooling");
+    await maintenance.getByLabel("Reason").selectOption("cooling");
     await button("Announce", maintenance).click();
     await confirmAll(page);
     await maintenance.getByRole("cell", { name: "cooling" }).waitFor();

@@ -52,7 +52,7 @@ export function GpuTable({ record, period, choice, children }: GpuTableProps) {
   const body = useRef<HTMLTableSectionElement>(null);
   const unfold = () => {
     flushSync(() => setUnfolded(true));
-    const first = page.data?.items[FIRST_COUNT]?.deviceId ?? "";
+    const first = page.data?.items.at(FIRST_COUNT)?.deviceId ?? "";
     body.current?.querySelector<HTMLElement>(`[data-gpu="${first}"] button`)?.focus();
   };
   const sortBy = (column: Sort) => {
