@@ -4,11 +4,9 @@ import { creationOf } from "../../model/deal/creation.ts";
 import { raiseEndOf } from "../../model/deal/raiseEnd.ts";
 import type { Deal } from "../../model/dealFile.ts";
 import { calendarOf, facilityTermsOf } from "../../model/dealTerms.ts";
-import { FACILITY_STATES } from "../../protocol/deal.ts";
 import { CREATION_TOPICS, rebuildCreation } from "../../protocol/financing/creationCall.ts";
 import type { Listing } from "../../protocol/financing/listing.ts";
 import { MissingHistory } from "../../protocol/history.ts";
-import { demand } from "../../protocol/refusal.ts";
 import { hintedLogs } from "../../protocol/searches.ts";
 import { DEAL_RULES, type Application } from "../../schemas/applications.ts";
 import type { Unit } from "../../wording/refusals/telling.ts";
@@ -52,15 +50,8 @@ export async function readCreation(context: ActionContext, facility: string) {
   return rebuildCreation(logs.filter((log) => log.transactionHash === created.transactionHash));
 }
 
-/**
- * Refuses a facility that can still take lots, unless it has exactly the terms of its application. A portal can have shown
- * the issuer another file.
- */
-export async function demandCreatedAsFiled(context: ActionContext, dossier: Filed): Promise<void> {
-  const { facility } = dossier;
-  if (facility === null) return;
-  const state = FACILITY_STATES[Number(await context.contracts.facility(facility).state())];
-  if (state !== "Raising" && state !== "Funding") return;
+/** Whether a facility has exactly the lots and terms of an application. */
+export async function isCreatedAsFiled(context: ActionContext, dossier: Filed, facility: string): Promise<boolean> {
   const { call, listings } = await readCreation(context, facility);
   const filed = dossier.lotIds
     .map(BigInt)
@@ -70,12 +61,5 @@ export async function demandCreatedAsFiled(context: ActionContext, dossier: File
     raiseEndOf(dossier.deal),
     ...(dossier.dealRules === DEAL_RULES ? [] : [calendarOf(dossier.deal).fundedAt]),
   ];
-  demand(
-    endsAt.some((endAt) => call === encodeCreation(context, dossier, filed, endAt)),
-    "Application_OtherTerms",
-    {
-      en: `${facility} was created with other terms than the application's deal file. Nothing was signed. Pledge no lot to it, and tell the issuer.`,
-      ja: `${facility}は、申請の案件ファイルと異なる条件で作成されています。署名は行われていません。ロットを担保提供せず、発行者に連絡してください。`,
-    },
-  );
+  return endsAt.some((endAt) => call === encodeCreation(context, dossier, filed, endAt));
 }

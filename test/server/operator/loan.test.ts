@@ -3,13 +3,13 @@ import { id, Wallet, ZeroAddress, ZeroHash, type Provider } from "ethers";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { callsOf, type ActionContext } from "../../../server/actions/action.ts";
+import { callsOf, type ActionContext, type PortalApi } from "../../../server/actions/action.ts";
 import { figureText } from "../../../server/actions/figures.ts";
 import { proposeLoan } from "../../../server/actions/operator/loanProposal.ts";
 import { dealTextOf, openApplicationOf } from "../../../server/actions/operator/loans.ts";
 import { appliedLoanOf, planApply, planLoanDraw, planRestOfApply } from "../../../server/actions/operator/loanSteps.ts";
 import { priceFormatter } from "../../../server/actions/operator/price.ts";
-import { demandCreatedAsFiled } from "../../../server/actions/sponsor/creation.ts";
+import { isCreatedAsFiled } from "../../../server/actions/sponsor/creation.ts";
 import { dossierOf } from "../../../server/actions/sponsor/dossier.ts";
 import { progressOf } from "../../../server/actions/sponsor/progress.ts";
 import { tryPlan } from "../../../server/actions/trial.ts";
@@ -376,16 +376,22 @@ describe("operator borrow", function () {
         { deal: { ...deal, auction: { ...deal.auction, floorBps: 1 } } },
         { operator: lender.address },
       ])
-        expect(await demandCreatedAsFiled(own, { ...dossier, ...other }).catch(codeOf)).to.equal(
-          "Application_OtherTerms",
-        );
+        expect(await isCreatedAsFiled(own, { ...dossier, ...other }, facility)).to.equal(false);
       const deployment = { ...own.deployment, addresses: { ...own.deployment.addresses, gate: lender.address } };
-      expect(await dossierOf({ ...own, deployment }, applicationId).catch(codeOf)).to.equal("Application_OtherTerms");
+      expect(await dossierOf({ ...own, deployment }, applicationId).catch(codeOf)).to.equal(
+        "Application_OtherFacility",
+      );
       // A page cannot compare the file, so it shows the facility's fees and their payees.
       const moves = (await progressOf(own, dossier)).stages.flatMap((stage) => stage.moves ?? []);
       const { effects, warnings } = await moves.find(({ command }) => command.includes("prospectus"))!.plan!(own);
       expect(figureText(effects.find(({ label }) => label.en === "Fee 1")!.after)).to.contain(payees[0]);
       expect(warnings![0]!.en).to.contain("could not be compared");
+      const request = async (...asked: Parameters<PortalApi["request"]>) => {
+        const answer = await own.api!.request<Partial<Financing>>(...asked);
+        return { ...answer, advances: answer.advances?.map((one) => ({ ...one, keptAssets: "1" })) };
+      };
+      const misled = await appliedLoanOf({ ...own, api: { ...own.api, request } as PortalApi }, applicationId);
+      expect(misled!.raise!.drawAssets).to.equal((await appliedLoanOf(own, applicationId))!.raise!.drawAssets);
       const onDay = (dayCount: number) => {
         const getBlock = () => Promise.resolve({ timestamp: Number(loan.closingAt) + dayCount * DAY_SEC });
         const { provider } = world;
