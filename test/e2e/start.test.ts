@@ -65,7 +65,7 @@ describe("the way in", function () {
     await page.getByRole("complementary").getByText("Investor, with test money").waitFor();
     await nextStep(page, "Claim your payments");
     const before = await coin().balanceOf(account);
-    await button(page, /^Claim.* RB1A/).click();
+    await button(page, "Claim all").click();
     await page.getByRole("dialog").getByText("The demo wallet signs as soon as").waitFor();
     await confirmAll(page);
     // The first date pays 9.5 % on 10,000 for 33 days of 360.
