@@ -386,12 +386,13 @@ describe("operator borrow", function () {
       const { effects, warnings } = await moves.find(({ command }) => command.includes("prospectus"))!.plan!(own);
       expect(figureText(effects.find(({ label }) => label.en === "Fee 1")!.after)).to.contain(payees[0]);
       expect(warnings![0]!.en).to.contain("could not be compared");
+      const told = { keptAssets: "1", advanceBps: 1, minEvidenceClass: 4, allowedCountries: ["KP"] };
       const request = async (...asked: Parameters<PortalApi["request"]>) => {
         const answer = await own.api!.request<Partial<Financing>>(...asked);
-        return { ...answer, advances: answer.advances?.map((one) => ({ ...one, keptAssets: "1" })) };
+        return { ...answer, advances: answer.advances?.map((one) => ({ ...one, ...told })) };
       };
       const misled = await appliedLoanOf({ ...own, api: { ...own.api, request } as PortalApi }, applicationId);
-      expect(misled!.raise!.drawAssets).to.equal((await appliedLoanOf(own, applicationId))!.raise!.drawAssets);
+      expect(misled!.raise).to.deep.equal((await appliedLoanOf(own, applicationId))!.raise);
       const onDay = (dayCount: number) => {
         const getBlock = () => Promise.resolve({ timestamp: Number(loan.closingAt) + dayCount * DAY_SEC });
         const { provider } = world;
