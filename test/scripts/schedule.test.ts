@@ -35,7 +35,9 @@ describe("the queue of tests", () => {
   it("takes the parts of the release check by name, and refuses an unknown one", () => {
     const release = (...args: string[]) =>
       spawnSync(process.execPath, ["scripts/release.ts", "--list", ...args], { encoding: "utf8" });
-    expect(release("life", "e2e").stdout).to.equal("life\n  test/job/life.test.ts\ne2e\n  npm run e2e\n");
+    expect(release("life", "e2e").stdout).to.equal(
+      "life\n  test/job/life.test.ts\n  test/job/redemptions.test.ts\ne2e\n  npm run e2e\n",
+    );
     expect(release("proof")).to.include({ status: 1, stdout: "" }).and.property("stderr").contains("proofs, ");
   });
 

@@ -56,7 +56,7 @@ describe("A loan's lot on auction", function () {
     await begin();
     await swap();
     await fall();
-    expect((await w.done(w.alice, BID)).text).to.contain("has swapped or moved");
+    expect((await w.done(w.alice, BID)).text).to.contain("has changed the lot's devices or hosts");
   });
 
   it("stays refused after a swap, once a run has seen the revocation", async () => {
