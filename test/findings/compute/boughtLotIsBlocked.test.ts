@@ -14,7 +14,8 @@ import { at, DAY, USD } from "../../contracts/facilityWorld.ts";
 /** The last warning that Alice sees before she uses a lease's option. */
 async function warningOf(s: Stage, lease: bigint) {
   const { asset, registry, leases, facilities, market: compute, index: computeIndex } = s;
-  const named = Object.entries({ asset, registry, leases, facilities, compute, computeIndex });
+  // This stage values nothing, so the book value is unknown.
+  const named = Object.entries({ asset, registry, leases, facilities, compute, computeIndex, valuation: registry });
   const addresses = Object.fromEntries(named.map(([name, { target }]) => [name, target]));
   // Hardhat's own provider does not report a revert as ethers does.
   const provider = new BrowserProvider({

@@ -20,7 +20,7 @@ interface Recorded {
 
 const recorded = (name: string) =>
   JSON.parse(readFileSync(new URL(`../../vectors/${name}.json`, import.meta.url), "utf8")) as Recorded;
-const { fields: olderFields, histories } = recorded("older-facilities");
+const { fields: olderFields, histories } = recorded("olderFacilities");
 
 function eventsOf({ blocks }: Recorded["histories"][number], fields = olderFields): FacilityEvent[] {
   return blocks.flatMap(([blockAt, events]) =>

@@ -79,6 +79,13 @@ export const LENDING_CASES: readonly Case<Stage<Awaited<ReturnType<typeof startL
     prepare: (s) => ({ by: s.investor, flags: "--amount 100" }),
   },
   {
+    verbs: ["invest redeem"],
+    async prepare(s) {
+      await s.done(s.investor, "invest deposit --amount 100");
+      return { by: s.investor, flags: "" };
+    },
+  },
+  {
     verbs: ["invest bid"],
     when: "for senior shares",
     only: "ignoresPortal",
