@@ -7,6 +7,10 @@ import { expect } from "chai";
 import { Wallet, id, parseEther, toQuantity } from "ethers";
 
 import { program } from "../../../server/cli/program.ts";
+import { dealIn } from "../../../server/model/deal/application.ts";
+import { creationOf } from "../../../server/model/deal/creation.ts";
+import { raiseEndOf } from "../../../server/model/deal/raiseEnd.ts";
+import { calendarOf, facilityTermsOf } from "../../../server/model/dealTerms.ts";
 import { send } from "../../../server/protocol/contracts.ts";
 import { hashTerms, lapseAtOf, openingData, signTerms, termsDigest } from "../../../server/protocol/leaseTerms.ts";
 import type { LeaseDraft } from "../../../server/protocol/leasing/drafts.ts";
@@ -413,6 +417,29 @@ describe("the lines of 0.8.0's guides, unchanged", () => {
         changing(applicationId, { facility });
         expect((await show(applicationId)).said).to.include("Application_OtherFacility");
       }
+    });
+
+    it("may have a facility whose raise ends on its first day only if it is read by earlier rules", async () => {
+      const applicationId = await submitted("earlier", "", { paymentFrequency: "quarterly", start: "2026-02-10" });
+      await drafting(applicationId);
+      const { operator, admin } = s.cast;
+      const deal = dealIn((await api.get<Application>(`/v1/applications/${applicationId}`, operator)).deal);
+      const { addresses } = s.deployment;
+      const raiseUntilAt = calendarOf(deal).fundedAt;
+      expect(raiseEndOf(deal)).to.be.below(raiseUntilAt);
+      const terms = facilityTermsOf(deal, Array(deal.fees.length).fill(operator.address));
+      const own = { sponsor: operator.address, facilityNumber: Number(applicationId) };
+      const listings = [{ lotId: BigInt(FREE), leaseId: 0n }];
+      const data = creationOf({ addresses, deal, terms, raiseUntilAt, listings, ...own });
+      await send(admin.connect(s.provider).sendTransaction({ to: addresses.facilities, data }));
+      const { facilities } = s.as(admin);
+      const { facility } = (await facilities.queryFilter(facilities.filters.FacilityCreated())).at(-1)!.args;
+      changing(applicationId, { facility });
+      expect((await show(applicationId)).said).to.include("Application_OtherFacility");
+      rmSync(join(s.folder, ".rackbond", "seen"), { recursive: true });
+      changing(applicationId, { facility, dealRules: undefined as never });
+      const { code, said } = await show(applicationId);
+      expect(code, said).to.equal(0);
     });
 
     it("names its draft by its id, in any spelling of the parties, and tells of other lots", async () => {
