@@ -11,8 +11,8 @@ import { facilitiesOf, type Choice } from "./places.ts";
 import { dateText } from "./reasons.ts";
 import { attempt, timeOf, type Exit } from "./steps.ts";
 
-// Takes an account's money out of the compute market. Only events say who holds what there, so this verb alone searches
-// all blocks since the deployment.
+// Takes an account's money out of the compute market. Only events say who holds what there, so this verb reads all
+// of them since the deployment.
 
 type Market = NonNullable<Contracts["compute"]>;
 
