@@ -3,7 +3,7 @@ import { id } from "ethers";
 import { DEAL_RULES, type Application } from "../../schemas/applications.ts";
 import type { ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
-import { isSeen, remember, rememberOnly, seenUnder, unseen, type Facts } from "../seen.ts";
+import { isSeen, remember, rememberOnly, seenUnder, shorten, unseen, type Facts } from "../seen.ts";
 
 // An application's id stands for the deal and the parties that the account submitted or first read. Its operator may
 // name other lots, so those are the ones that the account has named or was last shown.
@@ -64,7 +64,7 @@ export async function demandShownLots(context: ActionContext, { applicationId, l
 export async function compareLots(context: ActionContext, { applicationId, lotIds }: Listing): Promise<Text[]> {
   const seen = (await seenUnder(context, lotsNameOf(applicationId))).at(-1)?.["lots"];
   if (seen === undefined && lotIds.length > 0) rememberLots(context, applicationId, lotIds);
-  if (seen === undefined || seen === lotIds.join()) return [];
+  if (seen === undefined || seen === shorten({ lots: lotIds.join() })["lots"]) return [];
   const en = `The lots of application ${applicationId} were ${seen} on this machine, and are now ${lotIds.join() || "none"}. Ask its operator whether it has named others. As its operator, name the lots again with: rackbond sponsor draft`;
   return [{ en, ja: en }];
 }

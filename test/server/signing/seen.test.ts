@@ -9,6 +9,7 @@ import { expect } from "chai";
 import type { Provider } from "ethers";
 
 import { forget, isSeen, remember } from "../../../server/actions/seen.ts";
+import { compareLots, rememberLots } from "../../../server/actions/sponsor/seenApplications.ts";
 import { memoryOf } from "../../../server/cli/memory.ts";
 
 const [ALICE, BOB] = [`0x${"Ab".repeat(20)}`, `0x${"cd".repeat(20)}`];
@@ -51,6 +52,14 @@ describe("a name that is bound to its content", () => {
     remember(command(), NAME, { payee: ALICE, title: "Deal" });
     expect(await check({ payee: ALICE.toLowerCase(), title: "Deal" }, command(ALICE.toLowerCase()))).to.equal(true);
     await rejects(check({ payee: ALICE, title: "deal" }), /Seen_Changed/);
+  });
+
+  it("finds a long choice of lots unchanged", async () => {
+    const lotIds = Array.from({ length: 100 }, (_, index) => String(10_000 + index));
+    const compare = (given: string[]) => compareLots(command() as never, { applicationId: "1", lotIds: given });
+    rememberLots(command() as never, "1", lotIds);
+    expect(await compare(lotIds)).to.deep.equal([]);
+    expect(await compare(lotIds.with(99, "7"))).to.have.length(1);
   });
 
   it("keeps a value of any type or length as a short text", async () => {
