@@ -429,7 +429,7 @@ describe("the lines of 0.8.0's guides, unchanged", () => {
       expect(raiseEndOf(deal)).to.be.below(raiseUntilAt);
       const terms = facilityTermsOf(deal, Array(deal.fees.length).fill(operator.address));
       const own = { sponsor: operator.address, facilityNumber: Number(applicationId) };
-      const listings = [{ lotId: BigInt(FREE), leaseId: 0n }];
+      const listings = [{ lotId: FREE, leaseId: 0n }];
       const data = creationOf({ addresses, deal, terms, raiseUntilAt, listings, ...own });
       await send(admin.connect(s.provider).sendTransaction({ to: addresses.facilities, data }));
       const { facilities } = s.as(admin);
@@ -437,7 +437,7 @@ describe("the lines of 0.8.0's guides, unchanged", () => {
       changing(applicationId, { facility });
       expect((await show(applicationId)).said).to.include("Application_OtherFacility");
       rmSync(join(s.folder, ".rackbond", "seen"), { recursive: true });
-      changing(applicationId, { facility, dealRules: undefined as never });
+      changing(applicationId, { facility, dealRules: undefined });
       const { code, said } = await show(applicationId);
       expect(code, said).to.equal(0);
     });
