@@ -222,9 +222,8 @@ describe("a figure that is shown in several places", function () {
     await confirmAll(page);
     await stage.job.program.follow();
     await open("/portfolio");
-    const value = page.locator("td", { hasText: /in escrow|out of date|not appraised/ });
-    await value.filter({ hasText: "tUSD" }).waitFor(); // the currencies are loaded separately
-    expect(await value.innerText()).to.match(/10,000\.00\s*tUSD\s*in escrow$/);
+    const value = table("Holdings and debts in tUSD").locator("td", { hasText: /in escrow|out of date|not appraised/ });
+    expect(await value.innerText()).to.match(/^10,000\.00\s*in escrow$/);
   });
 
   it("is the same operating cost and fee, also from the auditor's node", async () => {
@@ -270,7 +269,7 @@ describe("a figure that is shown in several places", function () {
     for (const path of ["/", ...tabs, "/portfolio", "/vault", "/markets", "/audit/reserves"]) {
       await open(path);
       await page.getByText(/€\d/).first().waitFor({ state: "attached" });
-      if (path === "/portfolio") await page.getByText("on your own money").waitFor();
+      if (path === "/portfolio") await page.getByText("Yield and loss are on your investments").waitFor();
       const symbols = (await page.innerText("main")).match(/.{0,30}(\d[KM]? ?|\()tUSD/g) ?? [];
       const shortened = (await page.locator("table").allInnerTexts()).join().match(/€[\d.]+[KM]/g) ?? [];
       faults.push(...[...symbols, ...shortened].map((text) => `${path}: ${text}`));
