@@ -39,6 +39,17 @@ describe("a refusal in words", () => {
     expect(said("ShareExchange_NotFillable", { status: "1" })).to.include("it has expired");
   });
 
+  it("sends a holder to the lending market only for the payments that are not claimed there", () => {
+    for (const [sentences, market] of [
+      [ENGLISH_REFUSALS, "lending market"],
+      [JAPANESE_REFUSALS, "レンディング市場"],
+    ] as const) {
+      const say = (code: string) => sentenceOf(sentences, { code, facts: {} }, { asset });
+      expect(say("Invest_NothingToClaim")).to.include(market);
+      expect(say("Invest_NoIncome")).not.to.include(market);
+    }
+  });
+
   it("is not made up for an unknown code, or without its facts", () => {
     expect(said("constructor", {})).to.equal(undefined);
     expect(said("Wallet_NotEnough", { askedUnits: 1n })).to.equal(undefined);

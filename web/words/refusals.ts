@@ -40,8 +40,7 @@ export const JAPANESE_REFUSALS = withSynonyms({
     `指値の範囲内にある注文は${f.amount("offeredShares", "down")}です。口数または指値を変更するか、指値注文をご利用ください。`,
   Invest_NoVaultShares: () =>
     "償還できる持分がありません。ボールトの持分がないか、口数が0です。アカウントと口数を確認してください。",
-  Invest_NoIncome: () =>
-    "担保の持分にウォレット内の持分に未受取の分配金はありません。次回の分配日以降にお試しください。担保に差し入れた持分の分配金は、レンディング市場で受け取れます。",
+  Invest_NoIncome: () => "担保の持分に未受取の分配金はありません。次回の分配日以降にお試しください。",
   Wallet_NotEnough: (f) =>
     `${f.amount("askedUnits", "up")}が必要ですが、残高は${f.number("heldUnits", "down")}です。不足分を入金してください。`,
   ERC20InsufficientBalance: () => "トークンの残高が不足しています。不足分を入金してください。",
@@ -64,7 +63,8 @@ export const JAPANESE_REFUSALS = withSynonyms({
   Profile_BadWebsite: () => "ウェブサイトは https:// で始まり、ユーザー名を含まないアドレスにしてください。",
   Profile_TooLong: (f) => `${f.text("byteCount")}バイトあります。${f.text("maxCount")}バイト以内に短くしてください。`,
   // Classes
-  ClassToken_NothingToClaim: () => "未受取の分配金はありません。次回の分配日以降にお試しください。",
+  ClassToken_NothingToClaim: () =>
+    "ウォレット内の持分に未受取の分配金はありません。次回の分配日以降にお試しください。担保に差し入れた持分の分配金は、レンディング市場で受け取れます。",
   ClassToken_LockedUp: (f) => `この持分は${f.time("unlockAt")}まで譲渡できません。その後にもう一度お試しください。`,
   ClassToken_TooManyHolders: (f) =>
     `このトランシェの保有者数は上限の${f.text("maxHolderCount")}に達しています。空きが出るまでお待ちいただくか、別のトランシェを選んでください。`,
