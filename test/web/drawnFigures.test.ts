@@ -17,6 +17,8 @@ import { Answers as RecordAnswers } from "/web/pages/audit/record/Answers.tsx";
 import { MeterRow, RestCells } from "/web/pages/audit/record/cells.tsx";
 import { Downtime } from "/web/pages/audit/record/Downtime.tsx";
 import { GpuRows } from "/web/pages/audit/record/GpuRows.tsx";
+import { LendPart } from "/web/pages/markets/LendPart.tsx";
+import { useMarketFormatter } from "/web/pages/markets/marketFormatter.tsx";
 import { Answers } from "/web/pages/portfolio/Answers.tsx";
 import { Attention } from "/web/pages/portfolio/Attention.tsx";
 import { PositionsTable } from "/web/pages/portfolio/PositionsTable.tsx";
@@ -37,6 +39,7 @@ const parts = {
   price: inVault(PriceSection),
   vault: inVault(VaultAnswers),
   waits: inVault(WaitsSection),
+  lend: (props) => h(LendPart, { ...props, formatter: useMarketFormatter("usd", "A") }),
   record: RecordAnswers,
   hosts: Downtime,
   gpu: (props) => h(Table, {}, h(GpuRows, props), h(RestCells, { ...props.record, shown: [props.gpu] }), h(MeterRow, props)),
@@ -537,6 +540,44 @@ describe("the figures that a page draws", function () {
     const period = { fromAt: 3 * DAY_SEC, untilAt: 13 * DAY_SEC };
     return { props: { record, gpu, period, lot: { commissionedAt: "0" }, earlierLots: [] } };
   }
+
+  describe("in red", () => {
+    const listRed = (name: string, { props, answers }: { props: object; answers?: KeptAnswers }) =>
+      [
+        ...portal
+          .html(portal.make(name, props), "en", answers)
+          .matchAll(/class="[^"]*\b(?:bad|loss)\b[^"]*">(.*?)<\//g),
+      ].map(([, html]) => readText(html!));
+
+    it("have a lender's loss, also an unknown one, but not a loss of zero", () => {
+      const loans = { totalBorrowAssets: "0", totalBorrowShares: "0", totalCollateralShares: "0" };
+      const deposits = { totalSupplyAssets: usd(100), totalSupplyShares: usd(100), supplyRateBps: 400 };
+      const terms = { priceScaled: String(PRICE_SCALE), fullBonusWad: "0", params: { lltv: wad(50) } };
+      const market = { ...loans, ...deposits, ...terms, id: "m", facility: null, isInDeployment: true };
+      const prices = { defaultPrice: 0n, soldPrice: 0n, debtPrice: 0n, loanCount: 0, atLimitBps: 0 };
+      const findFirstRed = (loss: object | null) =>
+        listRed("lend", {
+          props: { market },
+          answers: [[["scenario", "lenders' loss", "m", "0", "0", false], loss]],
+        })[0];
+      expect(findFirstRed({ ...prices, lostAssets: 5_000_000n })).to.equal("−5.0%");
+      expect(findFirstRed(null)).to.equal("not known");
+      expect(findFirstRed({ ...prices, lostAssets: 0n })).to.equal("up to");
+    });
+
+    it("have no loss of zero in the portfolio or the vault", () => {
+      expect(listRed("positions", describePortfolio({}))).to.deep.equal(["−20.0%", "−10.0%", "−22.1%"]);
+      const onlyLent = { portfolio: { positions: [], vault: null }, ...NO_DEBT };
+      expect(listRed("positions", describePortfolio(onlyLent))).to.deep.equal([]);
+      const safe = describeVault({
+        prospects: { lossBps: 0, tranches: [{ classToken: "t", yieldBps: 1, lossBps: 0 }] },
+      });
+      for (const name of ["vault", "holdings"]) {
+        expect(listRed(name, describeVault({})), name).to.have.length(1);
+        expect(listRed(name, safe), name).to.deep.equal([]);
+      }
+    });
+  });
 
   describe("in a service record", () => {
     const [check, checkHosts, checkGpu] = [

@@ -43,6 +43,7 @@ export function LendPart({ market, own, tabs, formatter }: PartProps) {
   const loss = useLendersLoss(market);
   // A deposit thins out the interest and the loss alike, so both figures count it, or neither does.
   const allAssets = totals.totalSupplyAssets + (rates.isAfter ? addedAssets : 0n);
+  const lostBps = loss ? lostBpsOf(loss.lostAssets, allAssets) : null;
   const action = planned(MARKET_TITLES[verb], (context) =>
     marketPlan(context, placeOf(market), verb, isAll ? "all" : (input.units ?? 0n)),
   );
@@ -93,10 +94,10 @@ export function LendPart({ market, own, tabs, formatter }: PartProps) {
           </Tile>
           <Tile
             label={words.inDefault}
-            className="figure loss"
+            className={lostBps === 0 ? "figure" : "figure loss"}
             note={loss === null ? words.mayLoseAll : words.withLoans(formatter.loss(loss.atLimitBps))}
           >
-            {formatter.loss(loss && lostBpsOf(loss.lostAssets, allAssets))}
+            {formatter.loss(lostBps)}
           </Tile>
           <Tile label={words.atWorst} className="figure loss" note={words.ofLent}>
             <span className="unit">{words.upTo}</span>

@@ -106,7 +106,6 @@ function Lending({ market, formatter, of }: { market: Market; formatter: MarketF
   const loss = useLendersLoss(market);
   if (loss === undefined) return <Loading lineCount={1} />;
   if (of === "rate") return formatter.percent(market.supplyRateBps, 2);
-  return (
-    <span className="bad">{formatter.loss(loss && lostBpsOf(loss.lostAssets, BigInt(market.totalSupplyAssets)))}</span>
-  );
+  const lostBps = loss && lostBpsOf(loss.lostAssets, BigInt(market.totalSupplyAssets));
+  return <span className={lostBps === 0 ? "" : "bad"}>{formatter.loss(lostBps)}</span>;
 }

@@ -113,7 +113,7 @@ function TotalRow({ books, of, prospects, owes }: TableProps & { prospects: Pros
         yearly: figure("yieldBps", (own.yieldBps ?? 0) < 0 ? "loss" : "yield"),
         inDefault: (
           <>
-            {figure("lossBps", "loss")}
+            {figure("lossBps", own.lossBps === 0 ? "" : "loss")}
             <Lost assets={own.lostAssets} />
           </>
         ),

@@ -136,7 +136,7 @@ function useColumns(formatter: VaultFormatter, prospects: VaultProspects | undef
     },
     ofTranche(words.yieldColumn, ({ yieldBps }) => (yieldBps === null ? null : percentText(yieldBps, language))),
     ofTranche(words.lossColumn, ({ lossBps }) =>
-      lossBps === null ? null : <span className="bad">{lossText(lossBps, language)}</span>,
+      lossBps === null ? null : <span className={lossBps === 0 ? "" : "bad"}>{lossText(lossBps, language)}</span>,
     ),
     ofTranche(words.lastPayment, ({ maturityAt }) => maturityAt && dateText(maturityAt, language, "month")),
   ];

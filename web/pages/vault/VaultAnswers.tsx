@@ -154,7 +154,7 @@ function Lost(shown: Shown) {
       formatter={formatter}
       title={words.lose}
       figure={lossText(lossBps, language)}
-      tone="bad"
+      tone={lossBps === 0 ? "" : "bad"}
       unit={words.ofValue}
       parts={[
         [words.kept, stake.assets - lostAssets, "senior"],

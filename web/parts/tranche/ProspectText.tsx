@@ -12,5 +12,6 @@ export function ProspectText({ of, name }: { of: Prospect & { isLoading?: boolea
   const bps = of[name];
   if (of.isLoading === true) return <Loading lineCount={1} />;
   if (bps === null) return unknown;
-  return name === "lossBps" ? <span className="bad">{lossText(bps, language)}</span> : percentText(bps, language);
+  if (name === "yieldBps") return percentText(bps, language);
+  return <span className={bps === 0 ? "" : "bad"}>{lossText(bps, language)}</span>;
 }
