@@ -589,7 +589,7 @@ describe("the figures that a page draws", function () {
       "have the hours of an average GPU",
       {},
       "| 4 hours under load, on average | That is 51% of their time in service. The least used GPU has 3 hours, and the most used 5.",
-      "| Under load | 4 | Running without load | 4 | Hours in service, on average | 8 |",
+      "| Under load | 4 | Without load, or not measured | 4 | Hours in service, on average | 8 |",
     );
     check(
       "have the availability, and where the downtime was",
@@ -619,6 +619,11 @@ describe("the figures that a page draws", function () {
     );
     check("tell a sealed load from none", { lives: ["ss"] }, "worked? | Sealed |", "| Never down | 1 GPU |");
     check("tell one that was not measured", { lives: ["uu"] }, "worked? | Not measured |");
+    check(
+      "do not call a GPU idle that was not measured",
+      { lives: ["wwww", "uuuu"] },
+      "| Under load | 1 | Without load, or not measured | 3 |",
+    );
     check("are unknown without an hour", { lives: ["?"] }, "worked? | Not known |", "were they? | Not known |");
     checkHosts(
       "have each host's downtime",

@@ -33,7 +33,7 @@ export const serviceWords = withLabels({
     leastAndMost: (least: string, most: string) =>
       `The least used GPU has ${counted(least, "hour")}, and the most used ${most}.`,
     underLoad: "Under load",
-    withoutLoad: "Running without load",
+    withoutLoad: "Without load, or not measured",
     servedOnAverage: "Hours in service, on average",
     noHours: "The record has no hour to judge by.",
     sealedHint:
@@ -130,6 +130,7 @@ export const serviceWords = withLabels({
     limitsTitle: "What this record cannot show",
     limits: {
       faults: "Memory errors, temperatures or repairs.",
+      unmeasured: "Load that a host did not measure, and use in hours that the oracles skipped. Neither is counted.",
       silence: "Why a GPU did not report. It then counts as down.",
       lots: "Earlier lots that publish no list of their GPUs, or that name a GPU differently.",
       truth:
@@ -163,7 +164,7 @@ export const serviceWords = withLabels({
     partOfService: (part) => `稼働時間の${part}に当たります。`,
     leastAndMost: (least, most) => `最も少ないGPUは${least}時間、最も多いGPUは${most}時間です。`,
     underLoad: "演算時間",
-    withoutLoad: "負荷のない稼働時間",
+    withoutLoad: "負荷なし、または未計測",
     servedOnAverage: "1基あたりの稼働時間",
     noHours: "判断に使える時間帯の記録がありません。",
     sealedHint:
@@ -257,6 +258,8 @@ export const serviceWords = withLabels({
     limitsTitle: "この履歴では分からないこと",
     limits: {
       faults: "メモリエラー、温度、修理の履歴。",
+      unmeasured:
+        "ホストが計測しなかった負荷と、オラクルの報告がなかった時間帯の使用状況。どちらも数値に含まれません。",
       silence: "GPUから報告がなかった理由。その時間は停止として数えます。",
       lots: "GPUの一覧を公開していない、または別の名前で登録していた以前のロット。",
       truth: "GPU事業者のホストが正しく計測したかどうか。検証で分かるのは、署名後に改ざんがないことだけです。",
