@@ -28,6 +28,7 @@ const FAULTS: Readonly<Record<string, string>> = {
   Transaction_Reverted: `The transaction failed in its block. ${AGAIN}`,
   Transaction_Pending: "It is not in a block yet. Wait until your wallet shows the outcome, then start again.",
   Transaction_Unseen: "The chain does not answer. Wait until your wallet shows the outcome, then start again.",
+  Wallet_Behind: `Your wallet's node lacks a recent block. Wait a minute, or choose another node in the wallet. ${AGAIN}`,
   Wallet_NarrowSearch:
     "This needs the chain's whole history, and your wallet's node searches too few blocks at a time. Choose a node that takes 10,000 blocks or more in the wallet's network settings, and connect again.",
 };
