@@ -119,7 +119,8 @@ describe('a newcomer who presses "Try it"', function () {
     await page.getByText("It was a complaint, so the fee was burned.").waitFor();
     expect((await balance()) - before).to.equal(refundAssets);
     await page.goto("/compute");
-    await page.getByText(`${amountText(feeAssets, 6, "en")} tUSD burned`).waitFor();
+    const series = page.getByRole("region", { name: "Series" });
+    await series.getByText(`${amountText(feeAssets, 6, "en")} tUSD burned`).waitFor();
   });
 
   it("as auditor attests the lot that waits, and saves working papers", async () => {
