@@ -128,16 +128,16 @@ describe("a stranger's reading of the chain", () => {
 
   it("reads again if a counter is ahead of its block, as anvil's is while it mines, but not for ever", async () => {
     const deployment = { chainId: 31_337, startBlock: 1, addresses: { registry, telemetry } } as Deployment;
-    const opened = { ...halted(3), ...INTERFACES.telemetry.encodeEventLog("Opened", [5, registry, 0, 0]) };
+    const opened = INTERFACES.telemetry.encodeEventLog("Opened", [5, registry, 0, 0]);
     const readWith = (...lastEpochs: number[]) => {
       answer = (method, params, truth) => {
-        if (method === "eth_getLogs") return (truth() as unknown[]).length > 0 ? [opened] : [];
+        if (method === "eth_getLogs") return (truth() as object[]).map((log) => ({ ...log, ...opened }));
         if (method !== "eth_call") return truth();
         return hex((params[0] as { to: string }).to === telemetry ? lastEpochs.shift()! : 0);
       };
       return chainReader({ rpcUrl, deployment }).completeEvents(() => undefined);
     };
-    expect(await readWith(5, 4)).to.have.length(1);
+    expect(await readWith(5, 4)).to.have.length(2);
     expect(await readWith(5, 5, 4).catch(String)).to.contain("does not give the event that filed epoch 5");
   });
 
