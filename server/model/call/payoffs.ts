@@ -115,9 +115,10 @@ function payoffsBeforeNextDate(run: RunOff, valueOf: ReturnType<typeof poolValue
   return [...new Set([...invoicesAt.filter((at) => at >= fromAt), untilAt])].map((payoffAt) => {
     const invoicedUntilAt = max(run.usedUntilAt, payoffAt - INVOICE_SEC - 1n);
     const invoiced = ended.filter(({ periodEndAt = 0n }) => periodEndAt <= invoicedUntilAt);
-    // A payoff reads neither the lots nor past rent, which are costly to copy.
+    const priceAssets = redemptionPrice(facility, payoffAt, valueOf(facility, payoffAt, invoicedUntilAt));
+    // Once it is priced, a payoff reads neither the lots nor past rent, which are costly to copy.
     const called = cloneFacility({ ...facility, lots: new Map(), drawnAssets: new Map(), rents: [] });
-    redeem(called, payoffAt, redemptionPrice(called, payoffAt, valueOf(facility, payoffAt, invoicedUntilAt)));
+    redeem(called, payoffAt, priceAssets);
     const closedAt = invoiced.map(({ paidAt }) => paidAt).reduce(max, payoffAt);
     close(called, closedAt, sum(invoiced.map(({ assets }) => assets)));
     const last = { dueAt: String(closedAt), assets: String(paidToEquity(called) - run.paidAssets) };

@@ -5,6 +5,7 @@ import {
   auctionPrice,
   buyLot,
   close,
+  leave,
   redeem,
   redemptionPrice,
   startAuction,
@@ -285,6 +286,24 @@ describe("model of a deal: facility", () => {
       expect(facility.collectionsAssets).to.equal(30_198n);
       expect(paidBy(facility, 0n)).to.include({ Reserve0: 0n, Residual2: 30_198n + 50_000n - 1_000n });
       expect(facility.classes[2]!.outstandingAssets).to.equal(420_802n);
+    });
+
+    it("a table of call prices raises a redemption's price, on the pledged lots and by the dates that were run", () => {
+      const scheduledWad = [1_500_000_000_000_000_001n, 900_000_000_000_000_000n];
+      const classes = dealTerms().classes.map((one) => (one.kind === "Residual" ? { ...one, scheduledWad } : one));
+      const facility = performing({ classes });
+      const nowAt = at("2027-02-15");
+      expect(redemptionPrice(facility, nowAt, 0n)).to.equal(2_790_001n);
+      paidBy(facility, 500_000n);
+      expect(redemptionPrice(facility, nowAt, 0n)).to.equal(1_674_000n);
+      expect(redemptionPrice(facility, nowAt, 1_700_000n)).to.equal(1_700_000n);
+      paidBy(facility, 500_000n);
+      expect(redemptionPrice(facility, at("2027-03-15"), 0n)).to.equal(1_674_000n);
+
+      const loan = performing({ classes, ownership: "loan" });
+      expect(redemptionPrice(loan, DRAWN_AT, 0n, 0n, 0n, true)).to.be.below(1_500_000n);
+      leave(loan, DRAWN_AT, "7");
+      expect(redemptionPrice(loan, DRAWN_AT, 0n)).to.be.below(1_500_000n);
     });
   });
 
