@@ -9,6 +9,7 @@ import { isSetting } from "../world/launch.ts";
 import { TRIAL_SETTINGS, startChild } from "./compat/child.ts";
 import { commandsOf, contractsOf } from "./compat/offered.ts";
 import { buildOf, dataFolder, fillWithMonth } from "./compat/older.ts";
+import { compareStoredCode, isStoredVersion } from "./compat/storedCode.ts";
 import { breaks } from "./compat/surface.ts";
 import { compareAtRest, goOn } from "./compat/upgrade.ts";
 import { ROOT } from "./packages/files.ts";
@@ -39,6 +40,7 @@ async function check(version: string, hourCount: number): Promise<void> {
   const older = buildOf(version);
   report("commands, flags and settings are still there", breaks(await commandsOf(older), await commandsOf(ROOT)));
   report("functions and events are still there", breaks(contractsOf(older), contractsOf(ROOT)));
+  if (isStoredVersion(older)) report("the stored code of this version is its build's", compareStoredCode(older));
   if (existsSync(join(older, "server/monitor"))) {
     const trial = startChild(ROOT, [process.execPath, "test/job/monitor/upgrade.ts", older]);
     closing.add(() => trial.stop());
