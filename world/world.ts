@@ -8,7 +8,8 @@ import { replaceFileSync } from "../server/base/disk.ts";
 import { withImplementations } from "../server/protocol/clones.ts";
 import { parseDeployment, type Deployment } from "../server/protocol/deployment.ts";
 import { castOf, type Cast } from "./cast.ts";
-import { deploy } from "../server/deploy/deploy.ts";
+import { directBuilder } from "../server/deploy/builder.ts";
+import { buildSystem } from "../server/deploy/deploy.ts";
 import { seedDemo } from "./demo/seed.ts";
 import type { FleetLot } from "./fleet.ts";
 import { handOver, type Seats } from "../server/deploy/handover.ts";
@@ -64,7 +65,7 @@ interface KeptWorld {
 const COINS = 10n ** 24n;
 
 /** The deployment of a folder. The first run makes it: contracts, facility, lots, leases and a market. */
-export async function buildWorld(options: WorldOptions): Promise<World> {
+export async function buildWorld(options: WorldOptions, builderOf = directBuilder): Promise<World> {
   const { provider, fleet, folder } = options;
   const cast = castOf(options.seed, fleet.length);
   const file = join(folder, "world.json");
@@ -80,8 +81,7 @@ export async function buildWorld(options: WorldOptions): Promise<World> {
   }
   await giveCoins(provider, cast);
   const startBlock = await provider.getBlockNumber();
-  const addresses = await deploy({
-    admin: cast.admin.connect(provider),
+  const addresses = await buildSystem(await builderOf(cast.admin.connect(provider)), {
     auditor: cast.auditor.address,
     oracles: cast.oracles.map((oracle) => oracle.address),
     startEpoch: options.startEpoch ?? BigInt(options.startAt / 3600),

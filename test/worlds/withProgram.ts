@@ -42,6 +42,7 @@ export async function startWorld(
     startEpoch?: bigint;
     isListed?: boolean;
     isPurchase?: boolean;
+    isOlder?: boolean;
     covenants?: object;
     callableAt?: number;
   } = {},
@@ -70,6 +71,7 @@ export async function startWorld(
     startEpoch: given.startEpoch,
     isListed: given.isListed,
     isPurchase: given.isPurchase,
+    isOlder: given.isOlder,
     covenants: given.covenants,
     callableAt: given.callableAt,
   });

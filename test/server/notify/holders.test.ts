@@ -50,6 +50,15 @@ describe("notify: calls that nobody sends", () => {
     const { distribute } = as(world.cast.admin).facility(address);
     while (!((await answerOrRefusal(distribute.staticCall())) instanceof Error)) await send(distribute());
   };
+  const halt = async () => {
+    const { admin } = world.cast;
+    const { authority, telemetry } = as(admin);
+    const roleId = AUTHORITY_ROLES.indexOf("risk");
+    const selectors = [telemetry.halt, telemetry.resolve].map(({ fragment }) => fragment.selector);
+    await send(authority.setTargetFunctionRole(telemetry, selectors, roleId));
+    await send(authority.grantRole(roleId, admin, 0));
+    await send(telemetry.halt((await telemetry.lastEpoch()) + 1n));
+  };
 
   describe("in a callable purchase", () => {
     before(() => start({ isPurchase: true, callableAt: START_AT + 30 * DAY_SEC }));
@@ -78,34 +87,15 @@ describe("notify: calls that nobody sends", () => {
       expect(await told("RentStalled")).to.deep.equal([]);
     });
 
-    it("says when only a parked escrow prevents a default", async () => {
+    it("does not call an hourly escrow stalled, and asks the risk office to end a halt", async () => {
       await goTo(330);
       await runDates();
       await goTo(360);
-      await prepay(2, 1n);
-      await as(world.cast.admin).facility(address).declareInterestDefault.staticCall(0);
-      expect(await severities("RentStalled")).to.deep.equal(["warning"]);
       await prepay(2, 10n ** 12n);
-      const [notice] = await told("RentStalled");
-      expect(`${notice!.severity} ${notice!.text}`).to.match(/^critical .*lease 2.*Only stalled rent now prevents/);
-    });
-
-    it("asks the risk office to end a halt, in which nobody else can clear that escrow", async () => {
-      const { admin } = world.cast;
-      const { authority, telemetry } = as(admin);
-      const roleId = AUTHORITY_ROLES.indexOf("risk");
-      const selectors = [telemetry.halt, telemetry.resolve].map(({ fragment }) => fragment.selector);
-      await send(authority.setTargetFunctionRole(telemetry, selectors, roleId));
-      await send(authority.grantRole(roleId, admin, 0));
-      await send(telemetry.halt((await telemetry.lastEpoch()) + 1n));
-      for (const subject of ["RentStalled", "TelemetryHalted"] as const) {
-        const commands = (await told(subject, { roles: ["risk"] })).map(({ task }) => task?.command?.join(" "));
-        expect(commands).to.deep.equal(["govern call telemetry.resolve ROLL_BACK"]);
-        expect(await severities(subject)).to.deep.equal(["critical"]);
-      }
-      expect(await told("TelemetryHalted", { account: admin.address })).to.have.length(1);
-      await send(telemetry.resolve(false));
-      expect(await told("TelemetryHalted")).to.deep.equal([]);
+      await halt();
+      expect(await told("RentStalled")).to.deep.equal([]);
+      expect(await severities("TelemetryHalted")).to.deep.equal(["critical"]);
+      await send(as(world.cast.admin).telemetry.resolve(false));
     });
 
     const rate = (maxAgeSec: number) =>
@@ -142,6 +132,38 @@ describe("notify: calls that nobody sends", () => {
     it("tells them of a rating that was withdrawn", async () => {
       await rate(0);
       expect((await ofRating())[0]?.text).to.match(/Without a rating.*pay off/);
+    });
+  });
+
+  describe("in a purchase on the contracts of 0.9.0", () => {
+    before(() => start({ isPurchase: true, isOlder: true }));
+    after(stop);
+
+    it("says when only a parked escrow prevents a default", async () => {
+      await goTo(46);
+      await send(as(world.cast.admin).leases.settle(1, 0));
+      await goTo(330);
+      await runDates();
+      await goTo(360);
+      await prepay(2, 1n);
+      await as(world.cast.admin).facility(address).declareInterestDefault.staticCall(0);
+      expect(await severities("RentStalled")).to.deep.equal(["warning"]);
+      await prepay(2, 10n ** 12n);
+      const [notice] = await told("RentStalled");
+      expect(`${notice!.severity} ${notice!.text}`).to.match(/^critical .*lease 2.*Only stalled rent now prevents/);
+    });
+
+    it("asks the risk office to end a halt, in which nobody else can clear that escrow", async () => {
+      const { admin } = world.cast;
+      await halt();
+      for (const subject of ["RentStalled", "TelemetryHalted"] as const) {
+        const commands = (await told(subject, { roles: ["risk"] })).map(({ task }) => task?.command?.join(" "));
+        expect(commands).to.deep.equal(["govern call telemetry.resolve ROLL_BACK"]);
+        expect(await severities(subject)).to.deep.equal(["critical"]);
+      }
+      expect(await told("TelemetryHalted", { account: admin.address })).to.have.length(1);
+      await send(as(admin).telemetry.resolve(false));
+      expect(await told("TelemetryHalted")).to.deep.equal([]);
     });
   });
 
