@@ -226,8 +226,7 @@ export function startFollower(options: FollowOptions): Follower {
       fresh.set(facility, "facility");
       for (const token of classTokens) fresh.set(token, "classToken");
     }
-    if (fresh.size > 0) events.push(...(await logsOf(fresh, place)));
-    return events;
+    return fresh.size === 0 ? events : events.concat(await logsOf(fresh, place));
   };
 
   /** Stores blocks after the head with their events, all of it or nothing. */

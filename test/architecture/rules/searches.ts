@@ -14,10 +14,10 @@ const WHOLE_HISTORY = /^(?:0|"earliest"|(?:\w+\.)*startBlock)$/;
 /** The files that send `eth_getLogs` themselves, and why that is no second reader. */
 export const LOG_SENDERS: Readonly<Record<string, string>> = {
   "server/chain/logs.ts": "it is the reader",
-  "server/chain/chainReader.ts": "it asks a provider whose reader splits the search",
   "server/chain/follow.ts": "it asks a provider whose reader splits the search",
   "server/chain/ownBlock.ts": "it passes a search on to the reader",
   "server/chain/portalHints.ts": "it asks a portal for hints",
+  "server/chain/receiptLogs.ts": "it tries whether the node searches at all, and reads no log",
   "server/cli/oracle/rangeCheck.ts": "it measures the node's limit, and reads no log",
   "server/readmodel/logs/nodeLogs.ts": "it asks a provider whose reader splits the search",
   "server/schemas/chainReads.ts": "it lists the methods that are relayed",

@@ -34,6 +34,7 @@ export const RECEIPT_READERS: Readonly<Record<string, string>> = {
   "server/schemas/chainReads.ts": "it lists the methods that are relayed",
   "server/chain/rpc.ts": "it passes the requests on",
   "server/chain/logs.ts": "it reads the events of a block that it names by its hash",
+  "server/chain/receiptLogs.ts": "it reads the events of a block that it names by its hash",
   "server/chain/forgotten.ts": "it has found the transaction in a block",
   "simulate/chain.ts": "its chain runs in the process, and mines before it answers",
   "web/wallet/catchUp.ts": "it only makes a wallet notice a block, and does not read the answer",
