@@ -2,7 +2,7 @@ import { isLocalChain } from "../localChain.ts";
 import { EPOCH_SEC } from "../units.ts";
 import { MAX_LOT_DEVICES } from "./identityTree.ts";
 
-/** The most lots that the contract takes in a report (Telemetry.MAX_LOT_COUNT). */
+/** The most lots that any contract takes in a report: on a local chain, and up to 0.9.0 on all. */
 export const MAX_LOT_COUNT = 2000;
 /**
  * The most lots that oracles let into the reports of a public network. A report, like a proof that carries two, takes
