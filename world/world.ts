@@ -6,7 +6,7 @@ import type { JsonRpcProvider, Wallet } from "ethers";
 
 import { replaceFileSync } from "../server/base/disk.ts";
 import { withImplementations } from "../server/protocol/clones.ts";
-import { parseDeployment, type Deployment } from "../server/protocol/deployment.ts";
+import { parseDeployment, toRevisedId, type Deployment } from "../server/protocol/deployment.ts";
 import { castOf, type Cast } from "./cast.ts";
 import { directBuilder } from "../server/deploy/builder.ts";
 import { buildSystem } from "../server/deploy/deploy.ts";
@@ -91,7 +91,7 @@ export async function buildWorld(options: WorldOptions, builderOf = directBuilde
   const added = hasDemo ? await seedDemo({ ...options, addresses, cast }) : [];
   const { chainId } = await provider.getNetwork();
   const deployment = await withImplementations(provider, {
-    id: randomUUID(),
+    id: builderOf === directBuilder ? toRevisedId(randomUUID()) : randomUUID(), // tests also build with older code
     chainId: Number(chainId),
     startBlock,
     addresses,

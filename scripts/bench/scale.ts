@@ -85,7 +85,11 @@ export async function scaleRows(log: Log, options: Pick<BenchOptions, "gpus" | "
 }
 
 async function measureHour(gpus: number, graceSec: number, builds: readonly string[], closing: Closing, log: Log) {
-  const { ground, lines } = await layFleet(gpus, closing);
+  const { ground, lines } = await layFleet(
+    gpus,
+    builds.some((build) => build !== ROOT),
+    closing,
+  );
   log(`${lines.length} hosts are registered`);
   const seats = await Promise.all(builds.map(seatOf));
   const ports = seats.map(({ port }) => port);
@@ -156,11 +160,15 @@ async function seatOf(build: string) {
 }
 
 /** Registers a fleet, publishes its identities as files, and signs its first hour. */
-async function layFleet(gpus: number, closing: Closing): Promise<{ ground: Ground; lines: string[] }> {
+async function layFleet(
+  gpus: number,
+  isOlder: boolean,
+  closing: Closing,
+): Promise<{ ground: Ground; lines: string[] }> {
   const folder = mkdtempSync(join(tmpdir(), "rackbond-scale-"));
   closing.add(() => rmSync(folder, { recursive: true, force: true }));
   const fleet = simulateFleet(SEED, gpus / LOT_GPUS, LOT_GPUS / BOARDS, BOARDS);
-  const ground = await layGround(folder, SEED, fleet);
+  const ground = await layGround(folder, SEED, fleet, isOlder);
   closing.add(() => ground.close());
   const { deployment, startEpoch } = ground;
   writeFileSync(ground.deploymentFile, JSON.stringify({ ...deployment, identities: [] }));

@@ -9,7 +9,7 @@ import { connectChain } from "../../server/local.ts";
 import { openFiles } from "../../server/store/files.ts";
 import { startPostgres } from "../../server/store/postgres.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
-import type { Deployment } from "../../server/protocol/deployment.ts";
+import { toRevisedId, type Deployment } from "../../server/protocol/deployment.ts";
 import { DAY_SEC } from "../../server/protocol/seconds.ts";
 import { nodeKeyHash } from "../../server/protocol/telemetry/identity.ts";
 import { identityLines, identityRootOf } from "../../server/protocol/telemetry/identityTree.ts";
@@ -19,7 +19,9 @@ import { castOf } from "../../world/cast.ts";
 import { SITE_FACTORS } from "../../world/catalogue.ts";
 import { askChain } from "./pace.ts";
 import { startChain, type LocalChain } from "../../world/chain.ts";
-import { deploy } from "../../server/deploy/deploy.ts";
+import { directBuilder } from "../../server/deploy/builder.ts";
+import { buildSystem } from "../../server/deploy/deploy.ts";
+import { toOlderBuilder } from "../../server/deploy/olderCode.ts";
 import type { SimLot } from "./fleet.ts";
 
 /**
@@ -74,7 +76,13 @@ export async function publishIdentities(folder: string, fleet: readonly SimLot[]
   }
 }
 
-export async function layGround(folder: string, seed: string, fleet: readonly SimLot[]): Promise<Ground> {
+/** With `isOlder` it is a deployment of 0.9.0, because the oracles up to that version refuse a later one. */
+export async function layGround(
+  folder: string,
+  seed: string,
+  fleet: readonly SimLot[],
+  isOlder = false,
+): Promise<Ground> {
   mkdirSync(folder, { recursive: true });
   const closing = openClosing();
   const close = () => closing.close();
@@ -91,7 +99,7 @@ export async function layGround(folder: string, seed: string, fleet: readonly Si
     const reportKeys = wallets("report").sort((a, b) => (BigInt(a.address) < BigInt(b.address) ? -1 : 1));
     const gasKeys = wallets("gas");
     const [deployment, postgres] = await Promise.all([
-      build(chain, seed, fleet, { reportKeys, gasKeys, startEpoch, genesisAt }),
+      build(chain, seed, fleet, { reportKeys, gasKeys, startEpoch, genesisAt }, isOlder),
       seatPostgres(join(folder, "postgres"), closing),
     ]);
     const deploymentFile = join(folder, "deployment.json");
@@ -115,16 +123,21 @@ interface Keys {
 }
 
 /** Deploys the contracts with the real deploy script, then registers and attests the fleet. */
-async function build(chain: LocalChain, seed: string, fleet: readonly SimLot[], keys: Keys): Promise<Deployment> {
+async function build(
+  chain: LocalChain,
+  seed: string,
+  fleet: readonly SimLot[],
+  keys: Keys,
+  isOlder: boolean,
+): Promise<Deployment> {
   const provider = await connectChain(chain.url, chain.chainId);
   try {
     const cast = castOf(seed, 0);
     for (const { address } of [cast.admin, cast.auditor, cast.operator, ...keys.gasKeys]) {
       await askChain(chain.url, "hardhat_setBalance", [address, `0x${COINS.toString(16)}`]);
     }
-    const admin = cast.admin.connect(provider);
-    const addresses = await deploy({
-      admin,
+    const builder = await directBuilder(cast.admin.connect(provider));
+    const addresses = await buildSystem(isOlder ? toOlderBuilder(builder) : builder, {
       auditor: cast.auditor.address,
       startEpoch: keys.startEpoch,
       oracles: keys.reportKeys.map(({ address }) => address),
@@ -152,7 +165,7 @@ async function build(chain: LocalChain, seed: string, fleet: readonly SimLot[], 
       });
     }
     return {
-      id: uuidOf(seed),
+      id: isOlder ? uuidOf(seed) : toRevisedId(uuidOf(seed)),
       chainId: chain.chainId,
       startBlock: 0,
       addresses,

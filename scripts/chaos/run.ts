@@ -88,7 +88,7 @@ export async function runChaos<T>(options: ChaosOptions, judge: (aftermath: Afte
   const closing = openClosing();
   try {
     const fleet = simulateFleet(seed, options.lotCount, options.nodesPerLot);
-    const ground = await layGround(folder, seed, fleet);
+    const ground = await layGround(folder, seed, fleet, options.older !== undefined);
     closing.add(() => ground.close());
     const { deployment, chain, startEpoch } = ground;
     const provider = await connectChain(chain.url, chain.chainId);

@@ -1,6 +1,7 @@
 import { deflateSync, inflateSync } from "node:zlib";
 
 import stored from "../older/code.json" with { type: "json" };
+import type { Builder } from "./builder.ts";
 import { LINK, isCodeOf, noBuild, readArtifacts, type Artifact } from "./sources.ts";
 
 // The creation code of 0.7.0 to 0.9.0, which 0.6.0 also has but for its markets. Most contracts differ from today's only by
@@ -21,6 +22,13 @@ export function withOlderCode(creation: string): string {
   const { bytecode } = artifact;
   const addressAt = (link: string) => creation.slice(bytecode.indexOf(link)).slice(0, 40);
   return older.replace(LINK, addressAt) + creation.slice(bytecode.length);
+}
+
+/** A builder that deploys the code of 0.9.0, for trials beside that version's programs. */
+export function toOlderBuilder(builder: Builder): Builder {
+  const place: Builder["place"] = async (name, creation) =>
+    await builder.place(name, Promise.resolve({ data: withOlderCode((await creation).data) }));
+  return { ...builder, place };
 }
 
 /** A contract's `bytecode` in the build of 0.9.0; undefined if none is stored. */

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { deploy } from "../../server/deploy/deploy.ts";
-import type { Deployment } from "../../server/protocol/deployment.ts";
+import { toRevisedId, type Deployment } from "../../server/protocol/deployment.ts";
 import { castOf, type Cast } from "../../world/cast.ts";
 import { startCopy, type OwnSite, type Site } from "./chain.ts";
 
@@ -41,5 +41,13 @@ export async function deployOn({ chain, provider }: Site, cast: Cast, startAt: n
     startEpoch: BigInt(startAt / 3600),
   });
   const { chainId } = chain;
-  return { id: randomUUID(), chainId, startBlock: 0, addresses, facilities: [], indexFeeds: [], identities: [] };
+  return {
+    id: toRevisedId(randomUUID()),
+    chainId,
+    startBlock: 0,
+    addresses,
+    facilities: [],
+    indexFeeds: [],
+    identities: [],
+  };
 }

@@ -5,6 +5,7 @@ import { expect } from "chai";
 
 import { buildOf } from "../../../scripts/compat/older.ts";
 import { freePort } from "../../../server/base/freePort.ts";
+import { setMark } from "../../../server/store/queries.ts";
 import { openStore } from "../../../server/store/store.ts";
 import { until } from "../../../world/until.ts";
 import { firstFirms } from "./launch.ts";
@@ -20,6 +21,18 @@ const OLDER = "00c3d268";
 export const buildOlder = () => buildOf(OLDER);
 
 export const lastFirms = ({ platform, newFirm, firmB, firmC }: Pilot) => [platform, newFirm, firmB, firmC];
+
+/** Gives a stopped oracle's deployment file and database another id, because 0.7.0 refuses one with `v2-`. */
+async function renameDeployment(firm: Firm, id: string): Promise<void> {
+  const deployment = JSON.parse(firm.read("oracle/deployment.json")) as object;
+  writeFileSync(join(firm.folder, "oracle/deployment.json"), JSON.stringify({ ...deployment, id }));
+  const store = await openStore({ dataDir: join(firm.folder, "oracle/data") });
+  try {
+    await setMark(store.db, "deployment", id);
+  } finally {
+    await store.close();
+  }
+}
 
 /** Makes a stopped oracle's database as 0.7.0 would have it, which refuses a later migration. */
 async function undoMigrations(firm: Firm): Promise<void> {
@@ -47,6 +60,7 @@ export async function runBesideOlder(pilot: Pilot): Promise<void> {
   await firmB.follow("backup");
   await secondHost.stop("agent");
   await firmC.stop("oracle");
+  await renameDeployment(firmC, pilot.deployment().id.slice("v2-".length));
   await undoMigrations(firmC);
   await startOlder(firmC, firstFirms(pilot));
   expect(await pilot.passHour([host])).to.equal(GPU_COUNT);
@@ -65,6 +79,7 @@ export async function restoreBackup(pilot: Pilot): Promise<void> {
   await firmB.follow("restore");
   await firmB.start("oracle");
   await firmC.stop("older");
+  await renameDeployment(firmC, pilot.deployment().id);
   await firmC.start("oracle");
 }
 

@@ -157,10 +157,12 @@ describe("rackbond deploy", function () {
     // The authority's code stands in for a registry of another version.
     const [first] = state.steps;
     const steps = state.steps.map((step) => (step.name === "registry" ? { ...step, raw: first!.raw } : step));
-    writeFileSync(file("other.json"), JSON.stringify({ ...state, steps, isComplete: false }));
+    const deploymentId = state.deploymentId.slice("v2-".length);
+    writeFileSync(file("other.json"), JSON.stringify({ ...state, deploymentId, steps, isComplete: false }));
     const { code, said } = await stage.run(deployArgs("--state", "other.json", "--deployment", "again.json"));
     expect([code, said.includes("Another version began")], said).to.deep.equal([0, true]);
     const again = parseDeployment(JSON.parse(readFileSync(file("again.json"), "utf8")));
+    expect(again.id, "an id that the other version refuses").to.equal(`v2-${deploymentId}`);
     expect(Object.values(again.addresses)).not.to.include(deployment().addresses.authority);
     expect(await contractsAt(again.addresses, stage.provider).leases.factory()).to.equal(again.addresses.facilities);
   });
