@@ -68,6 +68,7 @@ describe("rackbond prove on an old chain", function () {
       const input = telemetry.encodeFunctionData("submit", values as never);
       return { hash: id(String(Number(first))), from: ZeroAddress, to: addresses["telemetry"], input };
     }
+    if (method === "eth_getCode") return telemetry.getFunction("newestRecordedEpoch").selector; // marks today's Faults
     if (method !== "eth_call") return toQuantity(method === "eth_chainId" ? CHAIN_ID : head);
     return toBeHex(data === telemetry.getFunction("lastEpoch").selector ? lastEpoch : 0, 32);
   };
