@@ -40,13 +40,19 @@ async function check(version: string, hourCount: number): Promise<void> {
   const older = buildOf(version);
   report("commands, flags and settings are still there", breaks(await commandsOf(older), await commandsOf(ROOT)));
   report("functions and events are still there", breaks(contractsOf(older), contractsOf(ROOT)));
-  if (isStoredVersion(older)) report("the stored code of this version is its build's", compareStoredCode(older));
-  if (existsSync(join(older, "server/monitor"))) {
-    const trial = startChild(ROOT, [process.execPath, "test/job/monitor/upgrade.ts", older]);
+  const runTrial = async (file: string) => {
+    const trial = startChild(ROOT, [process.execPath, file, older]);
     closing.add(() => trial.stop());
     const { code, said } = await trial.ended;
-    report("a monitor's folder goes on, and its hashes stay valid", code === 0 ? [] : said.split("\n"));
+    return code === 0 ? [] : said.split("\n");
+  };
+  if (isStoredVersion(older)) {
+    report("the stored code of this version is its build's", compareStoredCode(older));
+    const faults = await runTrial("test/job/olderClients.ts");
+    report("its agent and its client work with a new deployment, and its commands refuse one", faults);
   }
+  if (existsSync(join(older, "server/monitor")))
+    report("a monitor's folder goes on, and its hashes stay valid", await runTrial("test/job/monitor/upgrade.ts"));
   const data = dataFolder();
   closing.add(() => rmSync(data, { recursive: true, force: true }));
   console.error("compat: a month of the older main job; the first time this takes minutes");
