@@ -2,7 +2,7 @@ import { deflateSync, inflateSync } from "node:zlib";
 
 import stored from "../older/code.json" with { type: "json" };
 import type { Builder } from "./builder.ts";
-import { LINK, isCodeOf, noBuild, readArtifacts, type Artifact } from "./sources.ts";
+import { LINK, isCodeOf, noBuild, readArtifacts, type Artifact } from "./artifacts.ts";
 
 // The creation code of 0.7.0 to 0.9.0, which 0.6.0 also has but for its markets. Most contracts differ from today's only by
 // the hash of their sources, so each is compressed with today's code as the dictionary. zlib's checksums cover both the
