@@ -1,10 +1,11 @@
 import type { ContractTransactionResponse, Signer } from "ethers";
-import { ZeroAddress, id, toBeHex } from "ethers";
+import { id, toBeHex } from "ethers";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import { emptyMeter } from "../../server/protocol/telemetry/meter.ts";
 import type { DealTermsStruct, Facility } from "../../types/facility/Facility.ts";
 import { MODEL, deployRegistry } from "./reports.ts";
-import { FEE, INTEREST, PRINCIPAL, RESIDUAL, type Settings, at, createWorld, trapping } from "./facilityWorld.ts";
+import { FEE, INTEREST, NO_TERMS, PRINCIPAL, RESIDUAL, type Settings } from "./facilityWorld.ts";
+import { at, createFacility, createWorld, trapping } from "./facilityWorld.ts";
 import { TERMS_TYPES, type Terms, deployLeases, domainOf } from "./leasesStage.ts";
 import { quick } from "./quickDeploy.ts";
 import { reusable } from "./reusable.ts";
@@ -18,20 +19,19 @@ export const RENT = 20_000_000_000n; // a month
 export const CURE_SEC = 5 * 86_400;
 export const [A, B, R] = [0, 1, 2] as const;
 export const [PERFORMING, CASH_TRAP, AMORTISING, ENFORCING, CLOSED] = [2n, 3n, 4n, 5n, 6n] as const;
-export const NO_TERMS: DealTermsStruct = {
-  letting: { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 },
-  listings: [],
-  datesAt: [],
-  bonds: ZeroAddress,
-};
 
-const usualWorld = reusable(() => deployWorld({}, 6));
+/** The facility is a loan to Carol, as a guarded deployment permits. New tests start here. */
+export const loanWorld = defineWorld(true);
+/** The facility comes from `create`, and has neither terms nor a borrower. */
+export const enforcementWorld = defineWorld(false);
 
-export function enforcementWorld(covenants: Partial<Settings["covenants"]> = {}, decimals = 6) {
-  return Object.keys(covenants).length === 0 && decimals === 6 ? usualWorld() : deployWorld(covenants, decimals);
+function defineWorld(isLoan: boolean) {
+  const usualWorld = reusable(() => deployWorld(isLoan, {}, 6));
+  return (covenants: Partial<Settings["covenants"]> = {}, decimals = 6) =>
+    Object.keys(covenants).length === 0 && decimals === 6 ? usualWorld() : deployWorld(isLoan, covenants, decimals);
 }
 
-async function deployWorld(covenants: Partial<Settings["covenants"]>, decimals: number) {
+async function deployWorld(isLoan: boolean, covenants: Partial<Settings["covenants"]>, decimals: number) {
   const base = await createWorld({ decimals });
   const { ethers, networkHelpers, unit, asset, appraisal, facilities, sponsor, alice, bob, carol, mallory, settings } =
     base;
@@ -78,9 +78,7 @@ async function deployWorld(covenants: Partial<Settings["covenants"]>, decimals: 
   /** Creates a facility that is open for subscription. */
   const created = async (changed: Partial<typeof dealSettings> = {}, factory = facilities) => {
     const all = { ...dealSettings, ...changed };
-    const address = await factory.create.staticCall(all);
-    await factory.create(all);
-    return getContractAt("Facility", address);
+    return getContractAt("Facility", await createFacility(factory, all, isLoan ? carol : undefined));
   };
   /** Creates a facility with listed lots and leases, or with a table of dates. */
   const createdWith = async (terms: Partial<DealTermsStruct>, changed: Partial<typeof dealSettings> = {}) => {
@@ -189,7 +187,7 @@ async function deployWorld(covenants: Partial<Settings["covenants"]>, decimals: 
   return { ...base, ...accounts, ...lend, ...verbs, facility, tokens };
 }
 
-export type EnforcementWorld = Awaited<ReturnType<typeof enforcementWorld>>;
+export type EnforcementWorld = Awaited<ReturnType<typeof deployWorld>>;
 type ClassTerms = Settings["classes"][number]["terms"];
 
 /** Signs the terms of a take-or-pay lease of one of the sponsor's lots. Clauses that are not given are left out. */

@@ -2,9 +2,8 @@ import { id } from "ethers";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import type { DealTermsStruct, Facility } from "../../types/facility/Facility.ts";
 import { deployValuation, POINTS_BPS } from "./capitalValues.ts";
-import { NO_TERMS, enforcementWorld, openLease } from "./enforcementWorld.ts";
-import { at, DAY, US, USD } from "./facilityWorld.ts";
-import { NO_DEBT_TERMS } from "./ownedWorld.ts";
+import { enforcementWorld, openLease } from "./enforcementWorld.ts";
+import { NO_DEBT_TERMS, NO_TERMS, at, DAY, US, USD } from "./facilityWorld.ts";
 import { MODEL } from "./reports.ts";
 
 // Facilities with many leased lots, for tests of what fits into a transaction.

@@ -1,14 +1,13 @@
 import { expect } from "chai";
 import { MaxUint256, ZeroAddress } from "ethers";
 import type { Ownership } from "../../server/protocol/deal.ts";
-import { NO_TERMS, enforcementWorld, openLease, settle } from "./enforcementWorld.ts";
-import { at, DAY, USD } from "./facilityWorld.ts";
+import { enforcementWorld, openLease, settle } from "./enforcementWorld.ts";
+import { NO_TERMS, at, DAY, NO_DEBT_TERMS, USD } from "./facilityWorld.ts";
 import type { Terms } from "./leasesStage.ts";
 
 // The deal of enforcementWorld.ts as a loan or a purchase. The sponsor operates both lots. Lot 1 is listed with a lease
 // of two months to Bob, and lot 2 without one.
 
-export const NO_DEBT_TERMS = { floating: [], reserveBps: 0, reserveFloorAssets: 0, cutOffDayCount: 0 };
 export const CALL_AT = at("2027-02-10");
 
 export async function ownedWorld(ownership: Ownership, lease: Partial<Terms> = {}) {

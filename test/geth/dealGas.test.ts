@@ -7,8 +7,7 @@ import { openClosing } from "../../server/base/closing.ts";
 import { INTERFACES } from "../../server/protocol/contracts.ts";
 import { EPOCH_SEC } from "../../server/protocol/units.ts";
 import { dearestWorld } from "../contracts/dearestWorld.ts";
-import { NO_TERMS } from "../contracts/enforcementWorld.ts";
-import { USD } from "../contracts/facilityWorld.ts";
+import { NO_TERMS, USD } from "../contracts/facilityWorld.ts";
 import { letLots, listedLoan, withSuccessor } from "../contracts/letLotsWorld.ts";
 import { FORKS, expectStated, startMeasuring } from "./measuring.ts";
 

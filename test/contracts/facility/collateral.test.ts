@@ -19,6 +19,8 @@ import { setUpOnce } from "../setUpOnce.ts";
 
 const DAY = 86_400;
 
+// Only a facility without terms releases a lot to a lessee whose option it has not listed.
+
 describe("Facility: the release price of a lot", () => {
   let w: EnforcementWorld;
 
@@ -127,6 +129,7 @@ describe("Facility: the release price of a lot, where there is no appraisal", ()
 
   const renewed = setUpOnce(async () => {
     const world = await createWorld({
+      withoutTerms: true,
       couponBps: 10_000,
       change: (settings) => trapOn({ countries: [US] })({ ...settings, appraisal: ZeroAddress }),
     });

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { hexlify, id, toUtf8Bytes, ZeroAddress } from "ethers";
 import { deployIndex, deployValuation } from "../capitalValues.ts";
-import { A, enforcementWorld, LOT_1 } from "../enforcementWorld.ts";
+import { A, loanWorld, LOT_1 } from "../enforcementWorld.ts";
 import { at, DAY, USD } from "../facilityWorld.ts";
 import { down } from "../remainder.ts";
 import { MODEL } from "../reports.ts";
@@ -13,7 +13,7 @@ const priceAt = (yen: number) => 1e8 / yen;
 
 /** A facility in funding, in a yen token at 160 to the dollar. Its first lot cost $750,000 and keeps half of that. */
 async function stage() {
-  const w = await enforcementWorld();
+  const w = await loanWorld();
   const { ethers, registry, leases, meters, sponsor, alice, dealSettings } = w;
   const { time } = w.networkHelpers;
   const authority = await w.manager.getAddress();

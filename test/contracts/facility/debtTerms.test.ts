@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { encodeBytes32String, ZeroHash } from "ethers";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
-import { A, B, enforcementWorld, LOT_1, LOT_2, NO_TERMS, openLease, R, RENT, settle } from "../enforcementWorld.ts";
-import { at, BALLOON, DAY, LEVEL_PAY, PRINCIPAL, RESERVE, SCHEDULED, USD } from "../facilityWorld.ts";
+import { A, B, loanWorld, LOT_1, LOT_2, openLease, R, RENT, settle } from "../enforcementWorld.ts";
+import { NO_TERMS, at, BALLOON, DAY, LEVEL_PAY, PRINCIPAL, RESERVE, SCHEDULED, USD } from "../facilityWorld.ts";
 
 const SOFR = encodeBytes32String("SOFR");
 const FLOATING = { indexId: SOFR, floorBps: 100, capBps: 800 };
@@ -13,7 +13,7 @@ const QUARTERS = [75n, 50n, 25n, 0n].map((percent) => percent * 10n ** 16n);
 
 /** Quarterly dates. Class A has 600,000 at 2 % by actual/365, class B 200,000 at 15 % by the bond basis. */
 async function stage() {
-  const w = await enforcementWorld();
+  const w = await loanWorld();
   const { facilities, dealSettings, sponsor } = w;
   const rates = await w.ethers.getContractAt("ReferenceRates", await facilities.referenceRates());
   await rates.publish(SOFR, 431_234);

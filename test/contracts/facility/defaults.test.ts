@@ -93,6 +93,7 @@ describe("Facility: defaults and margin", () => {
   describe("with two senior classes", () => {
     const renewed = setUpOnce(() =>
       createWorld({
+        borrower: "carol",
         change: (settings) => {
           const [senior, residual] = settings.classes;
           if (!senior || !residual) throw new Error("a world has two classes");

@@ -11,7 +11,7 @@ import {
   LOT_1,
   LOT_2,
   RENT,
-  enforcementWorld,
+  loanWorld,
   openLease,
   settle,
   type EnforcementWorld,
@@ -23,7 +23,7 @@ describe("Facility: the sale of lots in enforcement", () => {
   let start: bigint;
   let floor: bigint;
 
-  const renewed = setUpOnce(enforcementWorld);
+  const renewed = setUpOnce(loanWorld);
   beforeEach(async () => {
     w = await renewed();
     start = (COST_1 * w.unit * BigInt(AUCTION.startBps)) / 10_000n;
@@ -48,7 +48,7 @@ describe("Facility: the sale of lots in enforcement", () => {
         w.facility,
         "Facility_SeniorsOwed",
       );
-      const e = await enforcementWorld();
+      const e = await loanWorld();
       await e.enforce();
       expect(await e.facility.state()).to.equal(ENFORCING);
       await expect(e.facility.startAuction(9n))

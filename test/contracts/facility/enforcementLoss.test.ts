@@ -9,7 +9,7 @@ import {
   LOT_2,
   R,
   RENT,
-  enforcementWorld,
+  loanWorld,
   openLease,
   settle,
   type EnforcementWorld,
@@ -22,7 +22,7 @@ const YEAR_SEC = 365n * 86_400n;
 describe("Facility: who is paid in enforcement, and what is lost", () => {
   let w: EnforcementWorld;
 
-  const renewed = setUpOnce(enforcementWorld);
+  const renewed = setUpOnce(loanWorld);
   beforeEach(async () => {
     w = await renewed();
   });

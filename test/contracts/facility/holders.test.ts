@@ -90,7 +90,7 @@ function most(settings: Settings): Settings {
 
 /** The gas of each of sixty payment dates with so many holders of each class. */
 async function gasOfDates(holderCount: number): Promise<bigint[]> {
-  const w = await createWorld({ termMonthCount: MONTHS });
+  const w = await createWorld({ borrower: "alice", termMonthCount: MONTHS });
   const crowd = await w.ethers.deployContract("MockCrowd");
   const crowdAt = await crowd.getAddress();
   const facility = await w.create(terms(w.settings, crowdAt));
@@ -135,7 +135,7 @@ describe("Facility: the gas of a payment date", () => {
   }).timeout(600_000);
 
   it("is bounded for the largest deal: 8 classes, 8 fees, 40 steps", async () => {
-    const w = await createWorld({ change: most });
+    const w = await createWorld({ borrower: "alice", change: most });
     await w.admit(w.sponsor.address);
     const { facility, target } = w;
     for (let classIndex = 0; classIndex < 8; classIndex++) {

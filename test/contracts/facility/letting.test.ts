@@ -2,7 +2,16 @@ import { expect } from "chai";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import { domainOf, STEPPED_TYPES, type Terms } from "../leasesStage.ts";
 import { at, DAY } from "../facilityWorld.ts";
-import { COST_1, LOT_1, LOT_2, RENT, enforcementWorld, signTerms, type EnforcementWorld } from "../enforcementWorld.ts";
+import {
+  COST_1,
+  LOT_1,
+  LOT_2,
+  RENT,
+  enforcementWorld,
+  loanWorld,
+  signTerms,
+  type EnforcementWorld,
+} from "../enforcementWorld.ts";
 import { setUpOnce } from "../setUpOnce.ts";
 
 // A facility's rules for lettings bind its sponsor. The sponsor can neither let a pledged lot on terms that break them,
@@ -40,7 +49,7 @@ describe("Facility: rules for lettings", () => {
     return w.leases.connect(w.sponsor).open(terms, signature);
   };
 
-  const renewed = setUpOnce(enforcementWorld);
+  const renewed = setUpOnce(loanWorld);
   beforeEach(async () => {
     w = await renewed();
     yearAssets = (COST_1 * w.unit) / 5n;
@@ -164,7 +173,7 @@ describe("Facility: rules for lettings", () => {
 
 describe("Facilities: units", () => {
   it("must match those of the first facility, or a cost in other units would carry any draw", async () => {
-    const w = await enforcementWorld();
+    const w = await loanWorld();
     const coin = await w.ethers.deployContract("MockCoin", [18]);
     const now = await w.networkHelpers.time.latest();
     const dates = { raiseUntilAt: now + DAY, firstPaymentAt: at("2027-01-31") };

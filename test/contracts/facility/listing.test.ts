@@ -2,8 +2,8 @@ import { expect } from "chai";
 import { id } from "ethers";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import type { Facility } from "../../../types/facility/Facility.ts";
-import { A, LOT_1, LOT_2, NO_TERMS, RENT, enforcementWorld, openLease, settle } from "../enforcementWorld.ts";
-import { at, DAY, USD } from "../facilityWorld.ts";
+import { A, LOT_1, LOT_2, RENT, loanWorld, openLease, settle } from "../enforcementWorld.ts";
+import { NO_TERMS, at, DAY, USD } from "../facilityWorld.ts";
 import { MODEL } from "../reports.ts";
 import { setUpOnce } from "../setUpOnce.ts";
 
@@ -13,7 +13,7 @@ const ANY_PRICE = 2n ** 100n;
 
 /** A facility in funding that lists the first lot with Bob's lease, and the second without one. */
 async function listingWorld() {
-  const w = await enforcementWorld();
+  const w = await loanWorld();
   const { sponsor, registry } = w;
   const exit = { ...NO_CLAUSES.exit, purchaseAssets: OPTION };
   const leaseId = await openLease(w, w.bob, { payee: sponsor.address, exit });

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { MaxUint256, ZeroAddress } from "ethers";
-import { A, AUCTION, NO_TERMS, R, openLease } from "../enforcementWorld.ts";
-import { at, DAY, USD } from "../facilityWorld.ts";
-import { NO_DEBT_TERMS, ownedWorld, type OwnedWorld } from "../ownedWorld.ts";
+import { A, AUCTION, R, openLease } from "../enforcementWorld.ts";
+import { NO_DEBT_TERMS, NO_TERMS, at, DAY, USD } from "../facilityWorld.ts";
+import { ownedWorld, type OwnedWorld } from "../ownedWorld.ts";
 import { setUpOnce } from "../setUpOnce.ts";
 
 const LATER = { raiseUntilAt: at("2027-02-20"), firstPaymentAt: at("2027-03-31") };

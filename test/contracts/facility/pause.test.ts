@@ -3,7 +3,7 @@ import { FunctionFragment, type Contract, type Signer } from "ethers";
 
 import { Facility__factory } from "../../../types/factories/facility/Facility__factory.ts";
 import { at } from "../facilityWorld.ts";
-import { A, B, enforcementWorld, LOT_1, LOT_2, R, type EnforcementWorld } from "../enforcementWorld.ts";
+import { A, B, loanWorld, LOT_1, LOT_2, R, type EnforcementWorld } from "../enforcementWorld.ts";
 
 // Finds what a pause of the factory stops: every verb of a facility is tried in every stage of its life, with and
 // without the pause.
@@ -125,7 +125,7 @@ describe("Facility: while the factory is paused", () => {
   }
 
   it("the table has every verb of a facility", async () => {
-    const w = await enforcementWorld();
+    const w = await loanWorld();
     const verbs = Facility__factory.createInterface().fragments.flatMap((fragment) =>
       FunctionFragment.isFragment(fragment) && !fragment.constant ? [fragment.name] : [],
     );
@@ -143,7 +143,7 @@ describe("Facility: while the factory is paused", () => {
 
   for (const [stage, { reach, open }] of Object.entries(STAGES)) {
     it(`${stage}: ${open.filter((name) => !STOPPED.includes(name)).join(", ")} stay open, and nothing else changes`, async () => {
-      const w = await enforcementWorld();
+      const w = await loanWorld();
       await reach(w);
       const calls = await callsOf(w);
       const before = await outcomes(w, calls);
@@ -160,7 +160,7 @@ describe("Facility: while the factory is paused", () => {
   }
 
   it("holders claim, and send their shares on", async () => {
-    const w = await enforcementWorld();
+    const w = await loanWorld();
     await w.perform();
     await w.deposit(100_000n * w.unit);
     await w.distributeAt(0);
@@ -176,7 +176,7 @@ describe("Facility: while the factory is paused", () => {
   });
 
   it("pauses and resumes by the access manager alone, and says so", async () => {
-    const w = await enforcementWorld();
+    const w = await loanWorld();
     for (const verb of ["pause", "resume"] as const)
       await expect(w.facilities.connect(w.mallory)[verb]())
         .to.be.revertedWithCustomError(w.facilities, "AccessManagedUnauthorized")

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
-import { A, B, LOT_1, LOT_2, R, RENT, enforcementWorld, openLease, settle } from "../enforcementWorld.ts";
+import { A, B, LOT_1, LOT_2, R, RENT, enforcementWorld, loanWorld, openLease, settle } from "../enforcementWorld.ts";
 import {
   BALLOON,
   CLOSED,
@@ -189,7 +189,7 @@ describe("Facility: the principal account", () => {
     });
 
     it("keeps an auction's price from a date whose day had passed at the sale", async () => {
-      const e = await enforcementWorld();
+      const e = await loanWorld();
       const { facility } = e;
       await e.enforce();
       await facility.startAuction(LOT_1);
@@ -203,7 +203,7 @@ describe("Facility: the principal account", () => {
     });
 
     it("prepays the senior classes in order", async () => {
-      const e = await enforcementWorld();
+      const e = await enforcementWorld(); // a loan refuses an option that it has not listed
       await e.perform();
       const leaseId = await openLease(e, e.mallory, { exit: { ...NO_CLAUSES.exit, purchaseAssets: 750_000n * USD } });
       await e.networkHelpers.time.increase(DAY);
@@ -219,7 +219,7 @@ describe("Facility: the principal account", () => {
 
 describe("Facility: money that comes after the end", () => {
   it("pays each senior class its loss and unpaid interest, in order and as income, then the residual class", async () => {
-    const w = await enforcementWorld();
+    const w = await loanWorld();
     const { facility, networkHelpers } = w;
     await w.perform();
     const leaseId = await openLease(w, w.bob, { periodCount: 1 });

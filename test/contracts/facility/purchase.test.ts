@@ -17,7 +17,7 @@ import { setUpOnce } from "../setUpOnce.ts";
 const CALLABLE_AT = at("2027-02-10");
 const PRICE = 750_000_000_000n;
 
-/** The first lot is let to Alice, who may buy it from its second month on. */
+/** The first lot is let to Alice, who may buy it from its second month on. Only a facility without terms allows that. */
 async function optionWorld() {
   const w = await enforcementWorld();
   await w.perform();

@@ -16,7 +16,7 @@ import {
   PERFORMING,
   R,
   RENT,
-  enforcementWorld,
+  loanWorld,
   openLease,
   settle,
 } from "../enforcementWorld.ts";
@@ -25,10 +25,12 @@ import { setUpOnce } from "../setUpOnce.ts";
 const CALLABLE_AT = at("2027-02-10");
 const MID_PERIOD_AT = at("2027-02-15");
 const FRESH_SEC = 86_400 * 60;
+/** The residual class's principal. It is part of the price, less the capital that the facility holds. */
+const EQUITY = 200_000_000_000n;
 
 /** A facility that paid its first date, and a new one of the same sponsor that raised a million more. */
 async function refinancingWorld() {
-  const w = await enforcementWorld();
+  const w = await loanWorld();
   const { unit, facility, appraisal, dealSettings } = w;
   await w.perform();
   // The fee and the level payments of the first date, so that nothing is left over.
@@ -59,7 +61,7 @@ async function refinancingWorld() {
     const premium = (principal * BigInt(callPremiumBps) + 9_999n) / 10_000n;
     return { principal, premium, income: premium + thirtyAccrued(principal, BigInt(couponBps), 15, 28) };
   });
-  const claims = prices.reduce((sum, { principal, income }) => sum + principal + income, 0n);
+  const claims = prices.reduce((sum, { principal, income }) => sum + principal + income, EQUITY);
   /** Splits the price into draws: as much as possible on the second lot, and the rest on the first. */
   const draws = (total: bigint) => {
     const second = total < 390_000n * unit ? total : 390_000n * unit;
@@ -163,7 +165,7 @@ describe("Facility: redemption by a new facility", () => {
       const dueAt = await w.facility.nextPaymentAt();
       expect(BigInt(await w.networkHelpers.time.latest())).to.be.above(dueAt);
       await w.facility.distribute();
-      await w.refinance(950_000n * w.unit);
+      await w.refinance(970_000n * w.unit);
       for (const lotId of [LOT_1, LOT_2]) {
         expect(await w.registry.lienHolder(lotId)).to.equal(await w.next.getAddress());
         expect([await w.facility.isPledged(lotId), await w.next.isPledged(lotId)]).to.deep.equal([false, true]);
@@ -195,33 +197,34 @@ describe("Facility: redemption by a new facility", () => {
       await w.nextAt(MID_PERIOD_AT);
       await expect(w.refinance(w.claims + 12_345n))
         .to.emit(w.facility, "Redeemed")
-        .withArgs(w.next, w.claims + 12_345n, 12_345n);
-      expect(await w.facility.collectionsAssets()).to.equal(12_345n);
+        .withArgs(w.next, w.claims + 12_345n, EQUITY + 12_345n);
+      expect(await w.facility.collectionsAssets()).to.equal(EQUITY + 12_345n);
       expect(await w.incomes(w.facility.close())).to.deep.equal([
         [0n, 0n],
         [0n, 0n],
-        [0n, 12_345n],
+        [12_345n, EQUITY],
       ]);
       expect(await w.facility.state()).to.equal(CLOSED);
-      expect(await w.tokens[R]!.lossPerShareRay()).to.be.above(0n);
+      expect(await w.tokens[R]!.lossPerShareRay()).to.equal(0n);
     });
 
     it("pays the lots' value as let, beyond the hardware, so contracted rent is paid for too", async () => {
-      const worth = w.claims + 100_000n * w.unit;
+      const worth = w.claims + 30_000n * w.unit;
       const computedAt = await w.networkHelpers.time.latest();
       await w.deposit(5_000n * w.unit); // cash of its own, which it keeps
       const valueAssets = worth + 5_000n * w.unit;
       await w.appraisal.setValue(w.facility, { valueAssets, hardwareAssets: 1n, computedAt, maxAgeSec: FRESH_SEC });
       await w.nextAt(MID_PERIOD_AT);
       await w.refinance(worth);
-      expect(await w.facility.collectionsAssets()).to.equal(105_000n * w.unit);
+      expect(await w.facility.collectionsAssets()).to.equal(EQUITY + 35_000n * w.unit);
     });
 
     it("works in a cash trap and in early amortisation; interest that was missed is part of the price", async () => {
-      const late = await enforcementWorld({ maxLtvBps: 8_000, covenantCureSec: 86_400 });
+      const late = await loanWorld({ maxLtvBps: 8_000, covenantCureSec: 86_400 });
       const { facility, appraisal, networkHelpers, unit } = late;
       await late.perform();
       await late.distributeAt(0);
+      await late.deposit(EQUITY);
       await networkHelpers.time.increaseTo(CALLABLE_AT);
       const computedAt = CALLABLE_AT;
       await appraisal.setValue(facility, { valueAssets: unit, hardwareAssets: unit, computedAt, maxAgeSec: FRESH_SEC });
@@ -341,9 +344,9 @@ describe("Facility: redemption by a new facility", () => {
     it("with a payment date due, until it is run", async () => {
       const dueAt = await w.facility.nextPaymentAt();
       await w.nextAt(dueAt);
-      await refused(w.refinance(900_000n * w.unit), "Facility_PaymentDue", 1n, dueAt, dueAt);
+      await refused(w.refinance(970_000n * w.unit), "Facility_PaymentDue", 1n, dueAt, dueAt);
       await w.facility.distribute();
-      await w.refinance(900_000n * w.unit);
+      await w.refinance(970_000n * w.unit);
     });
 
     it("before the call date, or if it is never callable; it works from that second on", async () => {
@@ -379,7 +382,7 @@ describe("Facility: redemption by a new facility", () => {
       await refused(
         w.next.connect(w.sponsor).refinance(w.facility, [
           { lotId: LOT_2, assets: second },
-          { lotId: LOT_1, assets: 500_000n * w.unit },
+          { lotId: LOT_1, assets: 590_000n * w.unit },
         ]),
         "Facility_OverAdvance",
         LOT_2,

@@ -1,14 +1,15 @@
 import { expect } from "chai";
 import { at } from "../facilityWorld.ts";
-import { A, B, LOT_1, LOT_2, enforcementWorld } from "../enforcementWorld.ts";
+import { A, B, LOT_1, LOT_2, loanWorld } from "../enforcementWorld.ts";
 
 describe("Facility: redemption after a missed date", () => {
   it("makes good what was missed: there is no interest default to declare any more", async () => {
-    const w = await enforcementWorld();
+    const w = await loanWorld();
     const { unit, facility } = w;
     await w.perform();
     await w.distributeAt(0);
     for (const index of [A, B]) expect((await facility.classAt(index)).missedAt).to.be.greaterThan(0);
+    await w.deposit(200_000n * unit); // the residual class's principal, so that a million covers the price
     const next = await w.funded({ raiseUntilAt: at("2027-02-20"), firstPaymentAt: at("2027-03-31") });
     await next.startFunding();
     await w.networkHelpers.time.increaseTo(at("2027-02-15"));

@@ -52,8 +52,9 @@ describe("Facility: rounding", () => {
   });
 
   describe("of a class that is repaid on one date", () => {
-    const renewed = setUpOnce(() =>
+    const open = (withoutTerms: boolean) =>
       createWorld({
+        withoutTerms,
         couponBps: 1000,
         termMonthCount: 1,
         collectionsBps: 13,
@@ -65,10 +66,14 @@ describe("Facility: rounding", () => {
             i === SENIOR_CLASS ? { ...one, terms: { ...one.terms, callPremiumBps: 100 } } : one,
           ),
         }),
-      }),
-    );
+      });
+    const renewed = setUpOnce(() => open(false));
     beforeEach(async () => {
       w = await renewed();
+      await drawBoth();
+    });
+
+    async function drawBoth() {
       await w.fund();
       for (const [lotId, assets] of [
         [LOT, DRAWN - OTHER_DRAWN],
@@ -77,7 +82,7 @@ describe("Facility: rounding", () => {
         await w.offerLot(lotId);
         await w.facility.connect(w.sponsor).draw(lotId, assets);
       }
-    });
+    }
 
     it("a lot backs the advance rate of its cost, rounded down", async () => {
       await w.offerLot(9n, 13n); // 80 % are 10.4
@@ -116,6 +121,8 @@ describe("Facility: rounding", () => {
     });
 
     it("a lot's part of the net debt is rounded up", async () => {
+      w = await open(true); // with terms, only a listed option has a release price
+      await drawBoth();
       await w.facility.connect(w.sponsor).startPerforming();
       await w.appraisal.setLotAssets(OTHER_LOT, 0n, 0n);
       const [part, whole] = [(await w.facility.netDebtAssets()) * OTHER_DRAWN, await w.facility.totalDrawnAssets()];
@@ -165,6 +172,7 @@ describe("Facility: rounding", () => {
     ].map(([kind, subjectIndex]) => ({ kind: kind!, subjectIndex: subjectIndex! }));
     const targets = [400_000_000_000n, 300_000_000_000n, 300_000_000_000n];
     w = await createWorld({
+      borrower: "carol",
       reserveTargetAssets: 0n,
       change: (settings) => {
         const [senior, residual] = settings.classes;

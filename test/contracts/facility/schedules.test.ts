@@ -154,6 +154,7 @@ describe("Facility: schedules", () => {
   describe("two senior classes", () => {
     it("are paid in order of seniority, each by its own schedule", async () => {
       w = await createWorld({
+        borrower: "carol",
         change: (settings) => {
           const [senior, residual] = settings.classes;
           const [step] = settings.performingSteps;

@@ -1,16 +1,7 @@
 import { expect } from "chai";
 import { MaxUint256, ZeroAddress } from "ethers";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
-import {
-  A,
-  AMORTISING,
-  CASH_TRAP,
-  PERFORMING,
-  RENT,
-  enforcementWorld,
-  openLease,
-  settle,
-} from "../enforcementWorld.ts";
+import { A, AMORTISING, CASH_TRAP, PERFORMING, RENT, loanWorld, openLease, settle } from "../enforcementWorld.ts";
 import { COVERAGE, DAY, USD } from "../facilityWorld.ts";
 import { ownedWorld, type OwnedWorld } from "../ownedWorld.ts";
 import { setUpOnce } from "../setUpOnce.ts";
@@ -91,7 +82,7 @@ describe("Facility: a workout", () => {
     it("keeps a low DSCR in the cash trap, but not for ever by a minute on each date", async () => {
       // The cure period ends one day after the first date, and 180 days later is the seventh.
       const covenants = { trapDscrBps: 1, amortiseDscrBps: 1, dscrPeriodCount: 1, covenantCureSec: DAY };
-      const { facility, networkHelpers, perform } = await enforcementWorld(covenants);
+      const { facility, networkHelpers, perform } = await loanWorld(covenants);
       await perform();
       for (let date = 0; date < 7; date++) {
         await networkHelpers.time.increaseTo(await facility.nextPaymentAt());

@@ -4,7 +4,7 @@ import { capitalFixture, type CapitalFixture } from "../capitalFixture.ts";
 import { settingsOf } from "../capitalMore.ts";
 import { A, DAY, UNIT } from "../capitalStage.ts";
 import { raised } from "../capitalRaise.ts";
-import { NO_TERMS } from "../enforcementWorld.ts";
+import { NO_TERMS } from "../facilityWorld.ts";
 import { setUpOnce } from "../setUpOnce.ts";
 
 describe("IncomeVault's holds", () => {

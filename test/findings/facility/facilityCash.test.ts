@@ -101,7 +101,8 @@ describe("Finding: cash of a facility that was not where it counted", () => {
   });
 
   it("lots went back to the sponsor for nothing while the residual class was not repaid", async () => {
-    await start({}, 1);
+    w = await createWorld({ termMonthCount: 1, change: trapOn({}), withoutTerms: true });
+    await w.perform();
     await w.pay(800_000n * w.unit);
     const owed = await w.facility.outstandingAssets(RESIDUAL_CLASS);
     await expect(w.facility.release(LOT))

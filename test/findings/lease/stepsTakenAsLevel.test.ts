@@ -6,7 +6,6 @@ import {
   B,
   LOT_1,
   LOT_2,
-  NO_TERMS,
   R,
   enforcementWorld,
   openLease,
@@ -14,7 +13,7 @@ import {
   signTerms,
   type EnforcementWorld,
 } from "../../contracts/enforcementWorld.ts";
-import { DAY, USD, at } from "../../contracts/facilityWorld.ts";
+import { NO_TERMS, DAY, USD, at } from "../../contracts/facilityWorld.ts";
 import { STEPPED_TYPES, type Terms, domainOf } from "../../contracts/leasesStage.ts";
 
 const dates = { raiseUntilAt: at("2027-01-10"), firstPaymentAt: at("2027-02-01") };
