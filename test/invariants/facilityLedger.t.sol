@@ -12,6 +12,7 @@ import {
     ClassSettings,
     ClassTerms,
     Covenants,
+    DealTerms,
     FeeTerms,
     Settings,
     State,
@@ -73,7 +74,8 @@ contract FacilityPlayer {
     uint256 public breachedCount;
     State public worstState; // the furthest state past CashTrap so far: there is no way back from it
 
-    constructor() {
+    /// @param isLoan Whether the facility is a loan to the last holder, or has neither terms nor a borrower.
+    constructor(bool isLoan) {
         vm.warp(1_800_000_000);
         facility = Facility(Clones.clone(address(new Facility())));
         address implementation = address(new ClassToken());
@@ -87,6 +89,7 @@ contract FacilityPlayer {
         Settings memory settings = _settings(gate);
         vm.prank(address(gate));
         facility.initialize(settings, clones, address(this));
+        if (isLoan) _makeLoan(address(gate));
         asset.mint(address(this), 1e30);
         asset.approve(address(rent), type(uint256).max);
         for (uint256 i = 0; i < 3; ++i) {
@@ -175,6 +178,14 @@ contract FacilityPlayer {
         facility.draw(LOT, 600_000 * UNIT + 1);
     }
 
+    function _makeLoan(address factory) private {
+        DealTerms memory terms;
+        vm.prank(factory);
+        facility.setTerms(terms);
+        vm.prank(factory);
+        facility.setOwnership(holders[2]);
+    }
+
     function _settings(IGate gate) private view returns (Settings memory settings) {
         settings.asset = address(asset);
         settings.sponsor = address(this);
@@ -217,12 +228,12 @@ contract FacilityPlayer {
     }
 }
 
-/// @title The rules that a facility's money keeps after any steps.
+/// @title The rules that a loan's money keeps after any steps.
 contract FacilityInvariants {
     FacilityPlayer public player;
 
     function setUp() external {
-        player = new FacilityPlayer();
+        player = new FacilityPlayer(true);
     }
 
     function targetContracts() external view returns (address[] memory targets) {
@@ -288,6 +299,7 @@ contract FacilityInvariants {
 
     /// @dev The player's steps succeed, so the invariants do not hold merely because calls revert.
     function test_thePlayerGetsThrough() external {
+        assert(player.facility().paysSurplus() && player.facility().borrower() == player.holders(2));
         for (uint256 i = 0; i < 26; ++i) {
             player.payRent(70_000e6);
             player.donate(17);

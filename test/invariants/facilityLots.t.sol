@@ -14,6 +14,8 @@ contract LotPlayer is FacilityPlayer {
     bool public hasFallen; // an offer fell with time outside enforcement
     bool public hasJumped; // a lot was for sale below its start price when enforcement began
 
+    constructor(bool isLoan) FacilityPlayer(isLoan) {}
+
     function wait(uint8 dayCount) external {
         uint256[2] memory beforeAssets = [_offerAssets(0), _offerAssets(1)];
         vm.warp(block.timestamp + uint256(dayCount % 45) * 1 days + 1 hours);
@@ -25,11 +27,12 @@ contract LotPlayer is FacilityPlayer {
         appraisal.setLotAssets(_lotOf(lot), 0, assets % 1e12);
     }
 
-    /// @dev A lessee buys a lot for its release price, which reaches the facility at once.
+    /// @dev A lessee buys a lot for its release price, which reaches the facility at once. A loan has none.
     function purchase(uint8 lot) external {
         LotId lotId = _lotOf(lot);
         if (!_isLeft(lotId)) return;
         uint256 assets = facility.releaseAssets(lotId, address(asset));
+        if (assets == type(uint256).max) return;
         LeaseId leaseId = LeaseId.wrap(LotId.unwrap(lotId));
         rent.setLease(lotId, leaseId, address(facility));
         rent.setPurchaser(leaseId, address(this));
@@ -98,23 +101,12 @@ contract LotPlayer is FacilityPlayer {
 }
 
 /// @title The rules that hold for a facility's lots, and for its money to the end and after it.
-contract FacilityLotInvariants {
+abstract contract LotInvariants {
     LotPlayer public player;
-
-    function setUp() external {
-        player = new LotPlayer();
-    }
 
     function targetContracts() external view returns (address[] memory targets) {
         targets = new address[](1);
         targets[0] = address(player);
-    }
-
-    function invariant_theDateThatUsesTheLastLotsPriceRepaysTheSeniors() public view {
-        if (player.repaidByCount() == 0 || player.facility().paymentCount() < player.repaidByCount()) return;
-        for (uint256 i = 0; i < 2; ++i) {
-            assert(player.facility().owedAssets(i) == 0 && player.tokens(i).lossPerShareRay() == 0);
-        }
     }
 
     function invariant_aPriceFallsWithTimeOnlyInEnforcement() public view {
@@ -129,6 +121,66 @@ contract FacilityLotInvariants {
         assert(ledgerAssets + waitingAssets + player.claimedAssets() + player.withdrawnAssets() == cameAssets);
         assert(player.asset().balanceOf(address(player.facility())) == ledgerAssets);
         assert(player.facility().state() != State.Closed || player.facility().cashAssets() == 0);
+    }
+
+    function test_thePlayerOffersEnforcesAndSells() external {
+        player.payFee(450_000e6);
+        player.distribute();
+        player.offer(0);
+        for (uint256 i = 0; i < 5; ++i) player.wait(44);
+        assert(player.facility().auctionPriceAssets(LotId.wrap(1)) == 500_000e6);
+        player.enforce(2);
+        assert(player.facility().state() == State.Enforcement);
+        player.offer(0);
+        player.wait(7);
+        player.bid(0);
+        assert(player.pricesAssets() == 700_000e6);
+        invariant_aPriceFallsWithTimeOnlyInEnforcement();
+    }
+}
+
+/// @title Those rules in a loan, which is what a guarded deployment permits.
+contract LoanLotInvariants is LotInvariants {
+    function setUp() external {
+        player = new LotPlayer(true);
+    }
+
+    /// @dev No lease is listed, so no option may take a lot.
+    function invariant_noLesseeBuysALot() public view {
+        for (uint64 i = 1; i <= 2; ++i) assert(player.rent().purchaserOf(LeaseId.wrap(i)) == address(0));
+    }
+
+    function test_thePlayerSellsBothLotsAndCloses() external {
+        for (uint256 i = 0; i < 14; ++i) {
+            player.distribute();
+            player.wait(6);
+            player.declareDefault(0);
+        }
+        assert(player.facility().state() == State.Enforcement);
+        for (uint8 i = 0; i < 2; ++i) {
+            player.offer(i);
+            player.wait(7);
+            player.bid(i);
+        }
+        player.close();
+        assert(player.facility().state() == State.Closed);
+        player.payRent(70_000e6);
+        player.donate(17);
+        invariant_everyUnitReachesAClassOrAFeePayee();
+    }
+}
+
+/// @title Those rules in a facility without terms, where any lessee may buy its lot for the release price.
+contract ReleasedLotInvariants is LotInvariants {
+    function setUp() external {
+        player = new LotPlayer(false);
+    }
+
+    function invariant_theDateThatUsesTheLastLotsPriceRepaysTheSeniors() public view {
+        if (player.repaidByCount() == 0 || player.facility().paymentCount() < player.repaidByCount()) return;
+        for (uint256 i = 0; i < 2; ++i) {
+            assert(player.facility().owedAssets(i) == 0 && player.tokens(i).lossPerShareRay() == 0);
+        }
     }
 
     function test_thePlayerBuysTheLastLotLateAndCloses() external {
@@ -146,20 +198,5 @@ contract FacilityLotInvariants {
         player.payRent(70_000e6);
         player.donate(17);
         invariant_everyUnitReachesAClassOrAFeePayee();
-    }
-
-    function test_thePlayerOffersEnforcesAndSells() external {
-        player.payFee(450_000e6);
-        player.distribute();
-        player.offer(0);
-        for (uint256 i = 0; i < 5; ++i) player.wait(44);
-        assert(player.facility().auctionPriceAssets(LotId.wrap(1)) == 500_000e6);
-        player.enforce(2);
-        assert(player.facility().state() == State.Enforcement);
-        player.offer(0);
-        player.wait(7);
-        player.bid(0);
-        assert(player.pricesAssets() == 700_000e6);
-        invariant_aPriceFallsWithTimeOnlyInEnforcement();
     }
 }
