@@ -62,6 +62,13 @@ export function randomDeal(random: Random, firstPaymentAt: bigint): FacilityTerm
   };
 }
 
+/** Gives two deals in three a table of call prices: of one entry, of a few, or of one for each date. */
+export function withCallPrices(random: Random, deal: FacilityTerms): FacilityTerms {
+  const length = random.pick([0, 0, 0, 1, 2, 3, 12, 24, 80]);
+  const scheduledWad = Array.from({ length }, () => random.part(random.pick([1n, 1n, 3n]) * WAD - 1n));
+  return { ...deal, classes: deal.classes.with(-1, { ...deal.classes.at(-1)!, scheduledWad }) };
+}
+
 /** Dates near each month if a class takes its periods for months; else weeks, months or quarters apart. */
 function tableOf(random: Random, firstPaymentAt: bigint, seniors: ClassTerms[]): bigint[] {
   const isMonthly = random.chance(0.4);

@@ -1,9 +1,10 @@
+import { expect } from "chai";
 import { ZeroAddress } from "ethers";
 import { drawLimit } from "../../server/model/collateral.ts";
 import * as enforcement from "../../server/model/enforcement.ts";
 import * as model from "../../server/model/facility.ts";
 import { min, sum } from "../../server/protocol/bigints.ts";
-import { randomDeal } from "./deal.ts";
+import { randomDeal, withCallPrices } from "./deal.ts";
 import {
   LOTS,
   ANYONE,
@@ -14,6 +15,7 @@ import {
   type FacilityPlayer,
 } from "./facilityPlayer.ts";
 import { surplus, takeWaiting } from "./money.ts";
+import { hasLapsedLot, renewEvidence } from "./outside.ts";
 import { create, perform, subscribe } from "./raise.ts";
 import { moveRates } from "./rates.ts";
 import { setValue } from "./showing.ts";
@@ -153,7 +155,7 @@ export async function refinance(player: FacilityPlayer, old: Both): Promise<Both
   const claims = enforcement.redemptionPrice(old.facility, player.nowAt, 0n);
   if (claims > (costs * 95n) / 100n) return undefined;
   const firstPaymentAt = player.nowAt + random.big(20 * DAY, 60 * DAY);
-  let offered = randomDeal(random, firstPaymentAt);
+  let offered = withCallPrices(player.side, randomDeal(random, firstPaymentAt));
   // A purchase cannot redeem a facility without terms.
   if (offered.ownership === "purchase" && old.facility.terms.paysSurplus !== true)
     offered = { ...offered, ownership: "loan" };
@@ -197,7 +199,12 @@ export async function refinance(player: FacilityPlayer, old: Both): Promise<Both
     left -= assets;
     return { lotId, assets };
   });
+  if (hasLapsedLot(player, old)) {
+    player.attempt(next, "refinance", [old.address, draws], false, SPONSOR);
+    renewEvidence(player, old);
+  }
   player.act(SPONSOR, next, "refinance", [old.address, draws]);
+  if (isTablePrice(old, price)) player.count("refinance at the table's price");
   enforcement.redeem(old.facility, player.nowAt, price);
   for (const [index, [lotId, { costAssets }]] of lots.entries())
     model.draw(next.facility, lotId, costAssets, draws[index]!.assets);
@@ -210,14 +217,38 @@ export async function refinance(player: FacilityPlayer, old: Both): Promise<Both
 }
 
 /** Appraises the lots at up to `mostAssets`, with and without their leases, and returns the price of a redemption. */
-export function appraiseRedemption(player: FacilityPlayer, both: Both, mostAssets: bigint): bigint {
-  const { random, nowAt } = player;
+export function appraiseRedemption(player: FacilityPlayer, both: Both, mostAssets: bigint, random = player.random) {
+  const { nowAt } = player;
   const { facility, waiting } = both;
   const [hardware, letAssets] = [random.part(mostAssets), random.part(mostAssets)];
   const capital = facility.reserveAssets + model.principalAssets(facility) + model.sumReceipts(waiting, "price");
   setValue(player, both, letAssets + capital, hardware);
   const isOwn = isWithSponsor(model.residualOf(facility));
   return enforcement.redemptionPrice(facility, nowAt, hardware, letAssets, capital, isOwn);
+}
+
+/** Whether the table of call prices decides a price. */
+export function isTablePrice({ facility }: Both, price: bigint): boolean {
+  return price > 0n && price === enforcement.computeTablePrice(facility);
+}
+
+/** Compares the price of a call that nobody makes. A call ends a history, so few histories have one. */
+export async function quoteCall(player: FacilityPlayer, both: Both): Promise<void> {
+  const { facility, address } = both;
+  const mostAssets = sum(facility.classes.map(({ raisedAssets }) => raisedAssets));
+  const price = appraiseRedemption(player, both, mostAssets, player.side);
+  await player.step();
+  const calls = await player.world.ethers.getContractAt("Facility", address);
+  expect(await calls.redemptionAssets(), "the price of a call").to.equal(price);
+  const { length } = model.residualOf(facility).terms.scheduledWad;
+  if (!isTablePrice(both, price)) {
+    player.count(length === 0 ? "call without a table" : "call above its table");
+    return;
+  }
+  player.count(facility.nextIndex < length ? "table binds" : "table binds past its end");
+  if (facility.lots.size < facility.drawnAssets.size) player.count("table binds after a lot has left");
+  if (facility.classes.some(({ raisedAssets, terms }) => raisedAssets < terms.targetAssets))
+    player.count("table binds after a partial raise");
 }
 
 /** The lots' operator agrees to the redemption. */

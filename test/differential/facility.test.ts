@@ -84,10 +84,24 @@ const EVENTS = [
   "releaseLost refused",
   "unwind",
   "unwind refused",
+  "call above its table",
+  "table binds",
+  "table binds past its end",
+  "table binds after a lot has left",
+  "table binds after a partial raise",
+  "payOff at the table's price",
+  "refinance at the table's price",
+  "evidence lapses",
+  "payOff with lapsed evidence",
+  "refinance refused",
+  "facility blocklisted",
+  "leases blocklisted",
+  "sponsor blocklisted",
+  "claim held by a blocklisting",
 ];
 
 /** Seeds that together show all of these. */
-const SEEDS = [...Array.from({ length: 17 }, (_, place) => place + 1), 20, 22, 23, 30, 33, 41, 45, 49];
+const SEEDS = [...Array.from({ length: 17 }, (_, place) => place + 1), 19, 20, 22, 23, 24, 30, 33, 41, 45, 49, 85];
 
 const DEBT_EVENTS = [
   "Actual365",

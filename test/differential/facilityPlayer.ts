@@ -68,6 +68,11 @@ export class FacilityPlayer extends Player {
   /** The book values that were set; the others are the lots' cost. */
   readonly bookValues = new Map<string, bigint>();
 
+  /** Draws the tables of call prices, and the events of outside.ts. */
+  readonly side = this.random.fork();
+  /** The lots whose evidence is below the deal's class. */
+  readonly lapsedLotIds = new Set<string>();
+
   /** Whether lessees buy lots. The mock of the leases has no event for that, which a replay would need. */
   hasPurchases = true;
 

@@ -1,9 +1,10 @@
 import * as model from "../../server/model/facility.ts";
-import { randomAnchorAt, randomDeal } from "./deal.ts";
+import { randomAnchorAt, randomDeal, withCallPrices } from "./deal.ts";
 import * as ending from "./ending.ts";
 import * as money from "./money.ts";
 import type { FacilityPlayer } from "./facilityPlayer.ts";
 import type { Both } from "./facilityPlayer.ts";
+import { blocklist, letEvidenceLapse } from "./outside.ts";
 import { max } from "./player.ts";
 import { raise } from "./raise.ts";
 import { countDebtTerms, moveRates } from "./rates.ts";
@@ -76,7 +77,7 @@ const AFTER = [
 export async function playHistory(player: FacilityPlayer, monthCount: number): Promise<Events> {
   const { random } = player;
   player.nowAt = (await player.stage.latestAt()) + 100n;
-  const first = await raise(player, randomDeal(random, randomAnchorAt(random)));
+  const first = await raise(player, withCallPrices(player.side, randomDeal(random, randomAnchorAt(random))));
   const lastAt = model.paymentAt(first.facility, monthCount);
   let all = [first];
   while (player.nowAt < lastAt) {
@@ -85,6 +86,7 @@ export async function playHistory(player: FacilityPlayer, monthCount: number): P
     const both = all.reduce((one, other) => (nextAt(other) < nextAt(one) ? other : one));
     const dueAt = nextAt(both);
     if (random.chance(0.4) && player.nowAt + DAY < dueAt) await between(player, random.pick(all), dueAt);
+    if (ending.isRedeemable(both, player.nowAt) && player.side.chance(0.2)) await ending.quoteCall(player, both);
     if (all.length === 1 && ending.isRedeemable(both, player.nowAt) && random.chance(0.04)) {
       const next = await ending.refinance(player, both);
       if (next !== undefined) all.push(next);
@@ -116,6 +118,8 @@ async function paymentDates(player: FacilityPlayer, both: Both, dueAt: bigint): 
   player.nowAt = max(dueAt, player.nowAt);
   if (kind > 0.9) player.nowAt += random.big(20, 100) * DAY;
   else if (kind > 0.6) player.nowAt += random.big(1, 20 * 86_400);
+  if (player.side.chance(0.02)) await blocklist(player, both);
+  if (player.side.chance(0.03)) letEvidenceLapse(player, both);
   if (random.chance(0.4)) things(player, both);
   if (model.isRunning(both.facility)) money.payRent(player, both);
   if (player.rateSources !== undefined) countDebtTerms(player, both.facility);

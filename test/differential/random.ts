@@ -6,6 +6,11 @@ export class Random {
     this.state = seed >>> 0;
   }
 
+  /** A second sequence, whose use leaves this one as it is. */
+  fork(): Random {
+    return new Random(Math.imul(this.state, 0x9e3779b1) ^ 0x5bd1e995);
+  }
+
   /** From 0 up to 1. */
   next(): number {
     this.state = (this.state + 0x6d2b79f5) >>> 0;

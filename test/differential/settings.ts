@@ -9,6 +9,8 @@ const PRINCIPAL_KINDS = ["LevelPay", "Scheduled", "Balloon", "Sequential"];
 /** Where lots may stand: US. */
 export const COUNTRY_CODE = "0x5553";
 
+export const MIN_EVIDENCE_CLASS = 2;
+
 export interface Addresses {
   readonly asset: string;
   readonly sponsor: string;
@@ -31,7 +33,7 @@ export function settingsOf(
     ...terms,
     raiseUntilAt,
     advanceBps: terms.advanceBps ?? 10_000n,
-    minEvidenceClass: 0n,
+    minEvidenceClass: MIN_EVIDENCE_CLASS,
     classes: terms.classes.map((one, index) => ({
       name: `Class ${index}`,
       symbol: `C${index}`,

@@ -4,7 +4,7 @@ import * as model from "../../server/model/facility.ts";
 import { transfer } from "../../server/model/shares.ts";
 import { MAX_STANDSTILL_SEC, standstill, usedStandstillSec } from "../../server/model/standstill.ts";
 import * as workout from "../../server/model/workout.ts";
-import { appraiseRedemption } from "./ending.ts";
+import { appraiseRedemption, isTablePrice } from "./ending.ts";
 import {
   ADMIN,
   FIRST_HOLDER,
@@ -15,6 +15,7 @@ import {
   type Both,
   type FacilityPlayer,
 } from "./facilityPlayer.ts";
+import { hasLapsedLot } from "./outside.ts";
 
 // The four functions for a deal in trouble.
 
@@ -51,7 +52,10 @@ function payOff(player: FacilityPlayer, both: Both): void {
   const price = appraiseRedemption(player, both, mostAssets);
   player.queue(SPONSOR, player.world.asset, "approve", [both.address, MaxUint256]);
   if (price > 0n) player.act(SPONSOR, both, "payOff", [price - 1n], true);
+  const [isByTable, isLapsed] = [isTablePrice(both, price), hasLapsedLot(player, both)];
   const isDone = workout.payOff(facility, player.nowAt, price);
+  if (isDone && isByTable) player.count("payOff at the table's price");
+  if (isDone && isLapsed) player.count("payOff with lapsed evidence");
   player.attempt(both, "payOff", [price], isDone, SPONSOR);
   if (isDone && facility.terms.ownership === "loan" && isWithSponsor(residual)) player.count("payOff at the claims");
 }
