@@ -2,13 +2,15 @@ import { Game } from "./game.ts";
 import { Counts, draw, play, settingOf, shorten, testOf, type Setting } from "./history.ts";
 import { DARK_LISTED_LOTS, KNOWN } from "./known.ts";
 import { COVER } from "./lives/cover.ts";
+import { KEPT_PRICE, NO_PRICE } from "./lives/evidence.ts";
 import { playStory, storyOf, UNRATED, type Story } from "./lives/history.ts";
 import { KNOWN_LIVES } from "./lives/known.ts";
 import { KEPT_RISK, LATE_DRAW, REFUNDED } from "./lives/lateDraw.ts";
-import { CURED, LIQUIDATED, REPAID } from "./lives/lending.ts";
+import { CURED, LIQUIDATED, NO_LOANS, REPAID } from "./lives/lending.ts";
 import { ALL_LIFE_MOVES, MATURE_TRAP, OWN_MARKET } from "./lives/moves.ts";
 import { LACKS_ROLE } from "./lives/ownMarket.ts";
 import { PARKED_DEFAULT, PLANTINGS } from "./lives/parked.ts";
+import { TABLE_BINDS, TABLE_FREES } from "./lives/payoff.ts";
 import { RECOURSE } from "./lives/recourse.ts";
 import { CALL_RISK, CREDIT_RISK, DEPOSIT_RISK } from "./lives/risks.ts";
 import { guardedStage, lifeStage, type LifeStage } from "./lives/stage.ts";
@@ -113,9 +115,10 @@ describe("Coalition", () => {
     const known = Object.keys({ ...COMPUTE_MOVES, ...ALL_LIFE_MOVES }).filter(
       (name) => !["enforce", OWN_MARKET].includes(name),
     );
-    const guarded = [LACKS_ROLE, LATE_DRAW, REFUNDED, KEPT_RISK, CURED, LIQUIDATED, REPAID];
+    const guarded = [LACKS_ROLE, LATE_DRAW, REFUNDED, KEPT_RISK, CURED, LIQUIDATED, REPAID, ...NO_LOANS];
+    const prices = [TABLE_BINDS, TABLE_FREES, NO_PRICE, KEPT_PRICE];
     const happenings = [COVER, RECOURSE, UNRATED, MATURE_TRAP, PARKED_DEFAULT, ...PLANTINGS];
-    const missed = [...known, ...guarded, ...happenings, CALL_RISK, CREDIT_RISK, DEPOSIT_RISK].filter(
+    const missed = [...known, ...guarded, ...prices, ...happenings, CALL_RISK, CREDIT_RISK, DEPOSIT_RISK].filter(
       (name) => areKnownPlayed && !counts.done.has(name),
     );
     const names = new Set([...inVain.map(([name]) => name), ...missed]);

@@ -30,6 +30,8 @@ export interface Story {
   readonly ownership: Ownership;
   /** Whether the lessee never has a rating. */
   readonly isUnrated?: boolean;
+  /** Whether a callable deal has a table of call prices. */
+  readonly hasTable?: boolean;
   readonly planting?: Planting | undefined;
   /** Whether it is played on `guardedStage`. Only there can it have late draws and the moves of lending. */
   readonly isGuarded?: boolean;
@@ -98,7 +100,8 @@ export function storyOf(seed: number, depth: number, isGuarded = false): Story {
     while (lateDraws.length < 3) lateDraws.push([drawDay.pick(random), lateLots.pick(random)]);
   }
   moves.sort((one, other) => Number(one[1]) - Number(other[1]));
-  return { file, ownership, isUnrated, planting, culprits, ...(isGuarded && { isGuarded, lateDraws }), moves };
+  const deal = { file, ownership, isUnrated, hasTable: random.chance(0.5), planting };
+  return { ...deal, culprits, ...(isGuarded && { isGuarded, lateDraws }), moves };
 }
 
 /**
@@ -148,11 +151,11 @@ export async function playStory(
 
 /** Plays one life. Returns the moves that were done, and what everybody has in the end. */
 export async function live(stage: LifeStage, story: Story, counts: Counts, faultId: number) {
-  const { file, ownership, isUnrated = false, planting, lateDraws = [], moves } = story;
+  const { file, ownership, isUnrated = false, hasTable = false, planting, lateDraws = [], moves } = story;
   await stage.restore();
   if (faultId > 0) await stage.clock.request("hardhat_setCoinbase", [switchedOn(faultId)]);
   const plant = planting && ((deal: Deal) => plantLease(stage, deal, planting));
-  const raised = await raise(stage, file, ownership, { isRated: !isUnrated, plant });
+  const raised = await raise(stage, file, ownership, { isRated: !isUnrated, hasTable, plant });
   if (stage.guarded === undefined) await drawAtOnce(stage, raised);
   const keptAssets = stage.guarded === undefined ? 0n : await drawLate(stage, raised, lateDraws, counts);
   const funded = { ...raised, drawnAssets: await raised.facility.claimableAssets(stage.people.operator) };

@@ -144,6 +144,20 @@ export const KNOWN_LIVES: Readonly<Record<string, Story>> = {
     culprits: ["operator", "lessee"],
     moves: [["stage downtime", 10, 400]],
   },
+  "a table holds the price of a call after a breach": {
+    file: "callable",
+    ownership: "purchase",
+    hasTable: true,
+    culprits: ["operator"],
+    moves: [["move abroad", 10, "all lots", 150], PAYOFF],
+  },
+  "an attestation expires under an unrated lessee": {
+    file: "callable",
+    ownership: "purchase",
+    isUnrated: true,
+    culprits: [],
+    moves: [["let an attestation expire", 40, "all lots", 10], PAYOFF],
+  },
   // With the next two lives, these contain every move but "enforce", which the keeper mostly forestalls.
   "a lessee fails, and the holders leave a blocklisted facility": {
     file: "several lots",
@@ -209,6 +223,19 @@ export const KNOWN_LIVES: Readonly<Record<string, Story>> = {
       ["take posted shares", 36],
       ["take posted income", 100],
       ["borrow on tranche A", 199, 10],
+      PAYOFF,
+    ],
+  },
+  "a borrower draws on frozen cash": {
+    ...CALLED,
+    hasTable: true,
+    moves: [
+      ["let an attestation expire", 3, "all lots", 10],
+      ["token blocklists", 15, "facility", 5],
+      ["borrow on tranche A", 16, 10],
+      ["token blocklists", 21, "leases", 5],
+      ["borrow on tranche A", 22, 10],
+      ["borrow on tranche A", 27, 10],
       PAYOFF,
     ],
   },

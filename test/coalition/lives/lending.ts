@@ -1,7 +1,7 @@
 import { DAY, HOUR, UNIT } from "../../contracts/capitalStage.ts";
 import { demand } from "../demand.ts";
 import { first } from "../move.ts";
-import { refused } from "../refusal.ts";
+import { reasonOf, refused } from "../refusal.ts";
 import { hold, money } from "../violation.ts";
 import { sum } from "../worth.ts";
 import { appraise } from "./covenants.ts";
@@ -14,6 +14,9 @@ import { accepted, type Life } from "./life.ts";
 export const CURED = "income cures a loan";
 export const LIQUIDATED = "loan is liquidated";
 export const REPAID = "depositor is repaid";
+/** While the token blocklists one of these, the shares have no price. */
+const PAYERS = ["facility", "leases"];
+export const NO_LOANS = PAYERS.map((whom) => `no loan: ${whom} blocklisted`);
 
 /** The game's own figure, so that it notices a change of the deployment's. */
 const MOST_PERCENT = 50n;
@@ -53,10 +56,21 @@ async function refresh(life: Life) {
   return loanOf(life);
 }
 
-/** Runs `take`. If the market allows it, the debt must be at most half of the claim that stays. */
+/**
+ * Runs `take`. If the market allows it, the debt must be at most half of the claim that stays, and none may stay while
+ * the class's money is frozen.
+ */
 async function takeOut(life: Life, take: () => Promise<unknown>): Promise<boolean> {
-  if ((await take()) === false) return false;
+  const listed = PAYERS.findIndex((whom) => life.stops.has(whom));
+  const taken = await take().catch((error: unknown) => {
+    if (reasonOf(error) !== "ClassPrice_Blocklisted") throw error;
+    hold(listed >= 0, "shares had no price, although the token blocklists neither the facility nor the leases");
+    life.happenings.add(NO_LOANS[listed]!);
+    throw error;
+  });
+  if (taken === false) return false;
   const { debtAssets, claimAssets } = await loanOf(life);
+  hold(listed < 0 || debtAssets === 0n, `a debt of ${money(debtAssets)} was allowed on a class whose cash is frozen`);
   hold(
     debtAssets <= (claimAssets * MOST_PERCENT) / 100n + DUST,
     `the borrower owes ${money(debtAssets)} against a claim of ${money(claimAssets)}`,

@@ -8,6 +8,7 @@ import { first, one, type Choice, type Words } from "../move.ts";
 import { refused } from "../refusal.ts";
 import { hold } from "../violation.ts";
 import { appraise, declareDefaults } from "./covenants.ts";
+import { letAttestationExpire } from "./evidence.ts";
 import { borrow, repay, takeIdleCash, takeIncome, takeShares } from "./lending.ts";
 import type { Life, Shortfall } from "./life.ts";
 import type { Lot } from "./lot.ts";
@@ -190,6 +191,9 @@ export const LIFE_MOVES: Readonly<Record<string, Kind>> = {
     }
     return chosen.length > 0;
   }),
+  "let an attestation expire": kind({ breachOf: "operator", mostCount: 2 }, [lots, days], (life, which, dayCount) =>
+    letAttestationExpire(life, lotsOf(life, which), dayCount),
+  ),
   "token pauses": kind({ mostCount: 3 }, [one(1, 5, 15, 15, 45)], (life, dayCount) =>
     stop(life, "everybody", dayCount, (isOn) => life.stage.asset.setPaused(isOn)),
   ),

@@ -3,7 +3,7 @@ import { amountOf } from "../../../server/model/dealFile.ts";
 import { DAY, UNIT } from "../../contracts/capitalStage.ts";
 import { curvePart } from "../hardware.ts";
 import { hold, money } from "../violation.ts";
-import { most } from "../worth.ts";
+import { most, sum } from "../worth.ts";
 import type { Life } from "./life.ts";
 import type { Lot } from "./lot.ts";
 import { ownCapitalAssets } from "./parked.ts";
@@ -15,24 +15,52 @@ import { ownCapitalAssets } from "./parked.ts";
 const LAPSE_SEC = 30 * DAY;
 const MONTH_SEC = (365 * DAY) / 12;
 
-/** The sponsor pays the facility off. In a purchase, that must cost at least what the rules say. */
+export const TABLE_BINDS = "table sets a payoff";
+export const TABLE_FREES = "table spares a borrower";
+
+/**
+ * The sponsor pays the facility off. In a purchase, that must cost at least what the rules say. A borrower holds its
+ * equity, and must pay no more than the claims, whatever the table says.
+ */
 export async function payOff(life: Life): Promise<void> {
   const { asset, people } = life.stage;
-  const prices = life.funded.deal.ownership === "purchase" ? await pricesOf(life) : undefined;
+  const [claimAssets, tableAssets] = [await readClaimAssets(life), await computeTableAssets(life)];
+  const prices = life.funded.deal.ownership === "purchase" ? await pricesOf(life, claimAssets) : undefined;
   const hadAssets = await asset.balanceOf(people.operator);
   await life.facility.connect(people.operator).payOff(MaxUint256);
-  if (prices === undefined) return;
   const paidAssets = hadAssets - (await asset.balanceOf(people.operator));
-  hold(paidAssets + UNIT >= prices.dueAssets, `a payoff cost ${money(paidAssets)}, not ${money(prices.dueAssets)}`);
-  life.payoff = prices;
+  const say = (assets: bigint) => `a payoff cost ${money(paidAssets)}, not ${money(assets)}`;
+  if (prices === undefined) {
+    if (tableAssets <= claimAssets + UNIT) return;
+    hold(paidAssets <= claimAssets + UNIT, say(claimAssets));
+    life.happenings.add(TABLE_FREES);
+    return;
+  }
+  const dueAssets = most(prices.dueAssets, tableAssets);
+  hold(paidAssets + UNIT >= dueAssets, say(dueAssets));
+  if (paidAssets === tableAssets) life.happenings.add(TABLE_BINDS);
+  life.payoff = { ...prices, dueAssets };
 }
 
-async function pricesOf(life: Life): Promise<Life["payoff"]> {
-  const { facility, funded, stage } = life;
+/** The deal file's price for the dates that were run, on what was drawn on the pledged lots; 0 without a table. */
+async function computeTableAssets({ facility, funded, lots, pledged }: Life): Promise<bigint> {
+  const { callPricesBps = [] } = funded.deal;
+  const priceBps = callPricesBps[Number(await facility.paymentCount())] ?? callPricesBps.at(-1) ?? 0;
+  const drawnAssets = sum(pledged.map((lot) => funded.drawsAssets[lots.indexOf(lot)]!));
+  return (drawnAssets * BigInt(priceBps) + 9_999n) / 10_000n;
+}
+
+async function readClaimAssets(life: Life): Promise<bigint> {
+  const { facility, funded } = life;
   const equityAssets = await facility.outstandingAssets(funded.classes.length - 1);
   let claimAssets = most(equityAssets - (await ownCapitalAssets(life)), 0n);
   for (const i of funded.deal.classes.keys())
     claimAssets += (await facility.claimAssets(i)) + (await facility.callPremiumAssets(i));
+  return claimAssets;
+}
+
+async function pricesOf(life: Life, claimAssets: bigint): Promise<Life["payoff"]> {
+  const { stage } = life;
   const { asOfAt, maxAgeSec, lesseeBucket } = await stage.valuation.ratingOf(stage.people.lessee);
   const bucket = life.nowAt <= Number(asOfAt + maxAgeSec) + LAPSE_SEC ? Number(lesseeBucket) : undefined;
   let [lotsAssets, unratedAssets] = [0n, 0n];

@@ -1,4 +1,5 @@
 import { id, MaxUint256, ZeroAddress } from "ethers";
+import { proposeCallPrices } from "../../../server/model/call/callPrices.ts";
 import { creationOf } from "../../../server/model/deal/creation.ts";
 import { leaseTermsOf } from "../../../server/model/deal/leases.ts";
 import { raiseEndOf } from "../../../server/model/deal/raiseEnd.ts";
@@ -98,16 +99,21 @@ export async function openTerms(stage: LifeStage, operator: Party, lessee: Party
 
 interface Opening {
   readonly isRated: boolean;
+  /** Whether a callable deal gets the table of call prices that the tools propose. */
+  readonly hasTable: boolean;
   /** Runs just before the facility is created, and returns the lease that it has planted. */
   readonly plant: ((deal: Deal) => Promise<bigint>) | undefined;
 }
 
 /** Returns a facility whose raise is full. Older contracts know no owner, so there the deal declares none. */
-export async function raise(stage: LifeStage, name: FileName, ownership: Ownership, { isRated, plant }: Opening) {
+export async function raise(stage: LifeStage, name: FileName, ownership: Ownership, opening: Opening) {
+  const { isRated, hasTable, plant } = opening;
   const { ethers, clock, admin, facilities, asset, leases, registry, gate, valuation, people, guarded } = stage;
   const { operator } = people;
   const file = { ...FILES[name], ownership: has(facilities, "createWithOwnership") ? ownership : undefined };
-  const deal = parseDeal("deal", file).content;
+  const plain = parseDeal("deal", file).content;
+  const isTabled = hasTable && "callableMonth" in file;
+  const deal = isTabled ? parseDeal("deal", { ...file, callPricesBps: proposeCallPrices(plain) }).content : plain;
   const { startAt, fundedAt } = calendarOf(deal);
   const raiseUntilAt = guarded?.tools.raiseUntilAt(deal) ?? fundedAt;
   await clock.pass(Math.min(startAt, raiseUntilAt) - DAY - clock.now());
@@ -145,11 +151,11 @@ export async function raise(stage: LifeStage, name: FileName, ownership: Ownersh
     classes.push({ holder, token, targetAssets });
   }
   const spareAssets = (await facility.escrowAssets()) - terms.initialReserveAssets;
+  const drawsAssets = costs.map((costAssets) => least(costAssets, (spareAssets * costAssets) / sum(costs)));
   /** Pledges a lot, and draws its part of the escrow. */
   const draw = async (i: number) => {
-    const costAssets = costs[i]!;
     await registry.connect(people[operators[i]!]).offerLien(i + 1, facility);
-    await facility.connect(operator).draw(i + 1, least(costAssets, (spareAssets * costAssets) / sum(costs)));
+    await facility.connect(operator).draw(i + 1, drawsAssets[i]!);
   };
   const maturityAt = later(startAt, FILES[name].termMonths);
   return {
@@ -163,6 +169,7 @@ export async function raise(stage: LifeStage, name: FileName, ownership: Ownersh
     fundedAt,
     raiseUntilAt,
     maturityAt,
+    drawsAssets,
     draw,
     isRated,
     plantedLeaseId,
