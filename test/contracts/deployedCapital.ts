@@ -11,6 +11,7 @@ import { domainOf } from "../../server/protocol/typed.ts";
 import { shippedWithoutCosts, templateWithoutCosts } from "../earlierDeals.ts";
 import { capitalStage, DAY, HOUR } from "./capitalStage.ts";
 import { deployLeases } from "./leasesStage.ts";
+import { deployingOlder } from "./olderContract.ts";
 
 // A deal file as the deploy tools create it: a facility with terms that lists its lots and leases, the deployed
 // haircuts and limits, a market at 77 % for each senior class, and a vault for senior classes. Only the meters, the
@@ -26,9 +27,15 @@ export function shipped(name: string): object {
   return { ...file, start: START };
 }
 
+export interface Generation {
+  /** Whether the valuation and the price sources have the code of 0.9.0. */
+  readonly isOlder?: boolean;
+}
+
 /** The facility in Raising. */
-export async function raising(file: object) {
+export async function raising(file: object, { isOlder = false }: Generation = {}) {
   const w = await capitalStage();
+  const deployValues = isOlder ? deployingOlder(w.ethers) : w.ethers.deployContract.bind(w.ethers);
   const { ethers, authority, registry, facilities, gate, admin, sponsor, alice, bob, carol, dave, erin } = w;
   const { time } = w.networkHelpers;
   const deal = parseDeal("deal", file).content;
@@ -36,7 +43,7 @@ export async function raising(file: object) {
   const meters = await ethers.deployContract("MockMeters");
   const leases = await deployLeases(registry, meters, ethers);
   await leases.setFactory(facilities);
-  const valuation = await ethers.deployContract("Valuation", [
+  const valuation = await deployValues("Valuation", [
     authority,
     registry,
     meters,
@@ -132,7 +139,7 @@ export async function raising(file: object) {
   for (const who of w.holders)
     for (const spender of [facility, markets, vault]) await asset.connect(who).approve(spender, MaxUint256);
   const openMarket = async (i: number) => {
-    const oracle = await ethers.deployContract("ClassPrice", [valuation, facility, i, ZeroAddress]);
+    const oracle = await deployValues("ClassPrice", [valuation, facility, i, ZeroAddress]);
     const params = { loanToken: asset, collateralToken: tokens[i]!, oracle, irm, lltv: deployed.LLTV_WAD };
     await markets.createMarket(params);
     await vault.list(facility, i, 2n ** 100n);

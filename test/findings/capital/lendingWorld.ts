@@ -4,6 +4,7 @@ import { AbiCoder, keccak256, type Interface } from "ethers";
 import { GUARDED_LLTV_WAD, RATE_CURVE_WAD } from "../../../server/deploy/parameters.ts";
 import { DAY, HOUR } from "../../contracts/capitalStage.ts";
 import { accepted } from "../../contracts/dealFileWorld.ts";
+import type { Generation } from "../../contracts/deployedCapital.ts";
 import { held } from "./capitalWorld.ts";
 
 // `capitalWorld.ts` with several markets side by side, so that one history shows each LLTV. This file has no test.
@@ -47,8 +48,8 @@ export async function outcomeOf(
   }
 }
 
-export async function lending(file: object, monthCount: number) {
-  const w = await held(file, monthCount);
+export async function lending(file: object, monthCount: number, generation?: Generation) {
+  const w = await held(file, monthCount, generation);
   const { ethers, markets, valuation, facility, time, one, alice, dave, erin } = w;
 
   const outcome = (call: Promise<unknown>) => outcomeOf(call, [markets, valuation]);
