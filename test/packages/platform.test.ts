@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { expect } from "chai";
+import { id } from "ethers";
 
 import { ROOT, put, fileText } from "../../scripts/packages/files.ts";
 import { buildPlatform } from "../../scripts/packages/platform.ts";
@@ -46,6 +47,18 @@ describe("the build of the package rackbond", () => {
     const { stdout, stderr } = spawnSync(process.execPath, ["solve.js"], { cwd, encoding: "utf8" });
     rmSync(join(folder, "node_modules"));
     expect(stdout.trim(), stderr).to.equal('{"status":"Optimal","values":{"x":3}}');
+  });
+
+  it("has the code of 0.9.0, with which `deploy verify` compares an older deployment", () => {
+    const cwd = join(folder, "built");
+    const script = `import { withOlderCode } from "./server/deploy/olderCode.js";
+      import { Gate__factory } from "./types/factories/compliance/Gate__factory.js";
+      console.log(withOlderCode(Gate__factory.bytecode));`;
+    put(cwd, "older.js", script);
+    symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"));
+    const { stdout, stderr } = spawnSync(process.execPath, ["older.js"], { cwd, encoding: "utf8" });
+    rmSync(join(folder, "node_modules"));
+    expect(fileText("test/vectors/olderBytecode.txt"), stderr).to.contain(`:Gate ${id(stdout.trim())}`);
   });
 
   it("gives out the provider's hook, which can be run, with its units", () => {
