@@ -18,7 +18,10 @@ import { MILLI, epochEndAt, epochStartAt } from "../units.ts";
  */
 export const MAX_WORK_UNITS = 1n << 24n;
 
-/** How far back every oracle knows the readings of a node, also a new one: the last report, and 72 epochs before it. */
+/**
+ * How far back every oracle knows the readings of a node, also a new one: the last report, and 72 epochs before it. It must
+ * not be less, because a Faults up to 0.9.0 slashes for a counter that fell within as many epochs.
+ */
 export const KNOWN_EPOCHS = 73n;
 
 // The bound that Telemetry.sol puts on a lot's IT energy: 1.6 × design power.
