@@ -38,16 +38,20 @@ export async function readKept<Value extends object>(file: string): Promise<Valu
 export async function writeKept(file: string, value: object): Promise<void> {
   const [fresh, body] = [`${file}.${randomUUID()}`, JSON.stringify(value)];
   try {
-    await writeFile(fresh, `${checksumOf(file, body)}\n${body}`, { mode: 0o600 });
+    await writeFile(fresh, `${checksumOf(file, body)}\n${body}`, { mode: 0o600, flush: true });
     await rename(fresh, file);
   } finally {
     await rm(fresh, { force: true });
   }
 }
 
-/** Removes all files whose path begins with a stem. */
-export async function removeKept(stem: string): Promise<void> {
-  const names = (await readdir(dirname(stem))).filter((name) => name.startsWith(basename(stem)));
+/** Removes all files whose path begins with a stem, or only those whose name goes on with at least this number. */
+export async function removeKept(stem: string, least?: number): Promise<void> {
+  const isChosen = (rest: string) => least === undefined || Number(rest) >= least;
+  const start = basename(stem);
+  const names = (await readdir(dirname(stem))).filter(
+    (name) => name.startsWith(start) && isChosen(name.slice(start.length)),
+  );
   await Promise.all(names.map((name) => rm(join(dirname(stem), name), { force: true })));
 }
 

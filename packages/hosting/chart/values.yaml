@@ -67,7 +67,7 @@ prove:
   everySec: 14400
   # Addresses that serve the published files. Empty: api.publicUrl, and the `url` of each of the oracles.
   files: []
-  # Its kept search holds every report. By estimate, that is up to 10 MB a year for each lot.
+  # Its kept search and a temporary file hold every report. By estimate, that is up to 11 MB a year for each lot.
   dataSize: 1Gi
   resources: { requests: { cpu: 50m, memory: 256Mi } }
   settings:

@@ -218,6 +218,28 @@ describe("the searches that are kept on the disk", () => {
     }
   });
 
+  it("are kept up to a file that is empty, as after a power cut", async () => {
+    const fullBlocks = [200, 600, 1_000].map((day) => day * DAY);
+    for (const block of fullBlocks) chain.add(block, REGISTRY, LOT, `0x${"00".repeat(3 << 20)}`);
+    const all = await run();
+    const blockOf = (file: string) => Number(file.split("-").at(-1));
+    const [, , third] = files().sort((a, b) => blockOf(a) - blockOf(b));
+    writeFileSync(third!, "");
+    expect(await run()).to.deep.equal(all);
+    expect(said.join()).to.include(`are damaged, so the blocks from ${blockOf(third!)} on`);
+    expect(firstSearched()).to.equal(blockOf(third!));
+    expect([await run(), said]).to.deep.equal([all, []]);
+  });
+
+  it("are read in ranges that stop growing once their answers are large", async () => {
+    chain.events = [];
+    for (let block = 2_000; block < 400_000; block += 5_000)
+      chain.add(block, REGISTRY, LOT, `0x${"00".repeat(1 << 18)}`);
+    await run();
+    const searches = chain.calls.filter(({ method }) => method === "eth_getLogs");
+    expect(Math.max(...searches.map(({ params }) => chain.logs(params[0] as LogRequest).length))).to.be.at.most(17);
+  });
+
   it("are not taken from another filter's or node's file", async () => {
     await run({ address: TELEMETRY, topics: [LOT] });
     const [foreign] = files();
