@@ -2,7 +2,7 @@ import { concat, formatEther, id, type JsonRpcProvider } from "ethers";
 
 import type { Telemetry } from "../../types/telemetry/Telemetry.ts";
 import { Failure } from "../base/failure.ts";
-import { readDataFee } from "../protocol/dataFee.ts";
+import { readDataFee, readOperatorFee } from "../protocol/dataFee.ts";
 import { filingAt } from "../protocol/filingAt.ts";
 import { counted } from "../protocol/plural.ts";
 
@@ -24,6 +24,9 @@ const NEEDS = {
 const SAMPLE_BYTES = 1_024;
 const makeSample = () => concat(Array.from({ length: SAMPLE_BYTES / 32 }, (_, index) => id(String(index))));
 
+/** The operator's fee has a part for each transaction, so it is asked for a small one. */
+const SAMPLE_GAS = 100_000n;
+
 /** Below this, somebody is warned. It outlasts a weekend. */
 export const LOW_HOUR_COUNT = 72;
 /** Below this, a check fails and a notice is critical. */
@@ -33,11 +36,11 @@ const MOST_HOUR_COUNT = 8_760n;
 
 /** What all keys of a deployment pay for. */
 export interface GasCosts {
-  /** The base fee and the tip. */
+  /** The base fee and the tip, and the fee of an L2's operator. */
   readonly priceWei: bigint;
   /** What a transaction offers at most for a unit of gas. */
   readonly offerWei: bigint;
-  /** What an OP Stack chain asks besides the gas, for a byte of a transaction. */
+  /** What an L2 asks besides the gas, for a byte of a transaction. */
   readonly byteWei: bigint;
   readonly lotCount: bigint;
 }
@@ -69,8 +72,14 @@ export async function readGasCosts(
       : await countReportedLots(telemetry).catch(() => registeredCount);
   const priceWei = gasPrice ?? maxFeePerGas;
   if (priceWei === null) throw new Failure("Chain_NoGasPrice", "the node names no price of gas; use another node");
-  const byteWei = (await readDataFee(provider, makeSample())) / BigInt(SAMPLE_BYTES);
-  return { priceWei, offerWei: maxFeePerGas ?? priceWei, byteWei, lotCount: lotCount > 1n ? lotCount : 1n };
+  const dataWei = await readDataFee(provider, makeSample());
+  const operatorWei = dataWei === undefined ? 0n : await readOperatorFee(provider, SAMPLE_GAS);
+  return {
+    priceWei: priceWei + operatorWei / SAMPLE_GAS,
+    offerWei: maxFeePerGas ?? priceWei,
+    byteWei: (dataWei ?? 0n) / BigInt(SAMPLE_BYTES),
+    lotCount: lotCount > 1n ? lotCount : 1n,
+  };
 }
 
 async function countReportedLots(telemetry: Telemetry): Promise<bigint> {

@@ -1,7 +1,7 @@
 import { Transaction, type JsonRpcProvider } from "ethers";
 
 import type { PlannedStep } from "./plan.ts";
-import { L1_FEES, readDataFee } from "../protocol/dataFee.ts";
+import { readDataFee, readOperatorFee } from "../protocol/dataFee.ts";
 import { gasLimitOf, newestBlock, TRANSACTION_FEE_WEI } from "../protocol/gasLimit.ts";
 
 /** The fees that the chain asks now, wei for a unit of gas. */
@@ -43,6 +43,7 @@ export async function costOf(provider: JsonRpcProvider, steps: readonly PlannedS
     if (untilHereWei > neededWei) neededWei = untilHereWei;
     gasUnits += step.gasUnits;
     spentWei += step.gasUnits * price.paidWei;
+    if (l1FeeWei !== undefined) spentWei += await readOperatorFee(provider, step.gasUnits);
   }
   return { gasUnits, l1FeeWei, costWei: spentWei, sentWei, neededWei };
 }
@@ -52,13 +53,13 @@ async function l1FeeOf(
   steps: readonly PlannedStep[],
   { offeredWei }: GasPrice,
 ): Promise<bigint | undefined> {
-  if ((await provider.getCode(L1_FEES)) === "0x") return undefined;
+  if ((await readDataFee(provider, "0x")) === undefined) return undefined;
   const { chainId } = await provider.getNetwork();
   let sumWei = 0n;
   for (const { to, data, gasUnits } of steps) {
     const fees = { maxFeePerGas: offeredWei, maxPriorityFeePerGas: offeredWei };
     const transaction = Transaction.from({ type: 2, chainId, nonce: 0, to, data, gasLimit: gasUnits, ...fees });
-    sumWei += await readDataFee(provider, transaction.unsignedSerialized);
+    sumWei += (await readDataFee(provider, transaction.unsignedSerialized))!;
   }
   return sumWei;
 }

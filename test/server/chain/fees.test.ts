@@ -4,7 +4,7 @@ import { FeeData, dataLength, toBeHex } from "ethers";
 import { codeOf } from "../../../server/base/failure.ts";
 import { suggestFeeData } from "../../../server/chain/feeData.ts";
 import { payableHourCount, readGasCosts } from "../../../server/chain/gasRunway.ts";
-import { L1_FEES } from "../../../server/protocol/dataFee.ts";
+import { FEES_ABI, L1_FEES, NODE_INTERFACE } from "../../../server/protocol/dataFee.ts";
 import { emptyMeter, packMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { hashFiling, meterWordsOf } from "../../../server/protocol/telemetry/report.ts";
 import { NOW, casesOf } from "../../worlds/scripted.ts";
@@ -41,6 +41,28 @@ describe("the costs of a gas key", () => {
     const call = ({ to, data }: { to?: unknown; data?: string | null }) =>
       Promise.resolve(to === L1_FEES ? toBeHex(3 * (dataLength(data!) - 68), 32) : "0x");
     expect((await readGasCosts({ getFeeData, call })).byteWei).to.equal(3n);
+  });
+
+  const costsAt = async (address: string, answers: Record<string, number[]>) => {
+    const call = ({ to, data }: { to?: unknown; data?: string | null }) => {
+      if (to !== address) return Promise.resolve("0x");
+      const { name } = FEES_ABI.parseTransaction({ data: data! })!;
+      const answer = answers[name];
+      return answer
+        ? Promise.resolve(FEES_ABI.encodeFunctionResult(name, answer))
+        : Promise.reject(new Error("reverted"));
+    };
+    const { priceWei, byteWei } = await readGasCosts({ getFeeData, call });
+    return [priceWei, byteWei];
+  };
+
+  it("have the operator's fee of an OP Stack chain that knows one", async () => {
+    expect(await costsAt(L1_FEES, { getL1Fee: [2_048], getOperatorFee: [700_000] })).to.deep.equal([8n, 2n]);
+    expect(await costsAt(L1_FEES, { getL1Fee: [2_048] })).to.deep.equal([1n, 2n]);
+  });
+
+  it("have the gas that Arbitrum asks for data", async () => {
+    expect(await costsAt(NODE_INTERFACE, { gasEstimateL1Component: [3_072, 5, 999] })).to.deep.equal([1n, 15n]);
   });
 
   it("count the bytes of an hour and of each lot", () => {

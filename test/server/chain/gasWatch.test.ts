@@ -6,6 +6,7 @@ import { watchGas } from "../../../server/chain/gasWatch.ts";
 
 const GWEI = 10n ** 9n;
 const MINUTE_MS = 60_000;
+import { FEES_ABI } from "../../../server/protocol/dataFee.ts";
 
 describe("a gas key", () => {
   const costs = { priceWei: GWEI, offerWei: 2n * GWEI, byteWei: 0n, lotCount: 1n };
@@ -29,7 +30,9 @@ describe("a gas key", () => {
   it("also pays the fee for its data, on a chain that asks one", async () => {
     const getFeeData = () => Promise.resolve(new FeeData(GWEI / 200n, GWEI / 100n, 0n));
     const hoursWith = async (answer: string) => {
-      const priced = await readGasCosts({ getFeeData, call: () => Promise.resolve(answer) });
+      const { selector } = FEES_ABI.getFunction("getL1Fee")!;
+      const call = ({ data }: { data?: string | null }) => Promise.resolve(data!.startsWith(selector) ? answer : "0x");
+      const priced = await readGasCosts({ getFeeData, call });
       return payableHourCount(parseEther("0.005"), "oracle", priced);
     };
     expect([await hoursWith("0x"), await hoursWith(toBeHex(10_240n * GWEI, 32))]).to.deep.equal([5_230, 369]);

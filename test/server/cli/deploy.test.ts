@@ -109,7 +109,7 @@ describe("rackbond deploy", function () {
     expect(await unnamedCategory(new PassThrough(), 0.01)).to.equal("Retail");
   });
 
-  it("adds the fee for data on L1 where the chain tells it", async () => {
+  it("adds the fee for data on L1, and that of the chain's operator, where the chain tells them", async () => {
     const step = { name: "one", to: AUDITOR, data: "0x", gasUnits: 100n };
     const cost = () => costOf(stage.provider, [step, step], { paidWei: 2n, offeredWei: 3n });
     expect(await cost()).to.deep.equal({
@@ -124,9 +124,9 @@ describe("rackbond deploy", function () {
     expect(await cost()).to.deep.equal({
       gasUnits: 200n,
       l1FeeWei: 10n,
-      costWei: 410n,
+      costWei: 420n,
       sentWei: 0n,
-      neededWei: 750_552n,
+      neededWei: 750_558n,
     });
     await stage.provider.send("anvil_setCode", [predeploy, "0x"]);
   });
