@@ -117,6 +117,7 @@ describe("an oracle firm's folder", function () {
     expect([code, textOf("Signer").slice(0, 4), textOf("Gas")]).to.deep.equal([1, "fail", "fail the gas key is empty"]);
     expect(textOf("Service")).to.match(/^ok the oracle runs/);
     expect(textOf("Events")).to.match(/^ok .*first events/);
+    expect(textOf("Receipts")).to.match(/^ok .*can serve a crowded block/);
     expect([...tokenPaths]).to.deep.equal([]);
   });
 
