@@ -19,6 +19,8 @@ const MEASURES: Record<Group, () => Promise<Row[]>> = {
   strangers: async () => (await import("./bench/strangers.ts")).strangerRows(log),
   age: async () => (await import("./bench/age.ts")).ageRows(log, { lots, rows: picked }),
   record: async () => (await import("./bench/record.ts")).recordRows(log),
+  month: async () => (await import("./bench/fullSize.ts")).monthRows(log, lots),
+  years: async () => (await import("./bench/fullSize.ts")).yearsRows(log, lots),
 };
 
 const rows: Row[] = [];

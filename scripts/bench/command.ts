@@ -15,12 +15,14 @@ export const GROUPS = [
   "strangers",
   "age",
   "record",
+  "month",
+  "years",
 ] as const;
 
 export type Group = (typeof GROUPS)[number];
 
 /** The groups that take long, and are measured only if they are named. */
-const NAMED_ONLY: readonly Group[] = ["scale", "strangers", "age", "record"];
+const NAMED_ONLY: readonly Group[] = ["scale", "strangers", "age", "record", "month", "years"];
 
 export interface BenchOptions {
   only: Group[];
@@ -33,8 +35,9 @@ export interface BenchOptions {
   graceSec?: number;
   /** For `scale`: the version or commit that two of the four oracles run. For `tabs`: the one to compare with. */
   beside?: string;
-  /** For `age`: the number of lots, and parts of the names of the rows to measure. */
+  /** For `age`, `month` and `years`: the number of lots. */
   lots?: number;
+  /** For `age`: parts of the names of the rows to measure. */
   rows?: string[];
 }
 
@@ -73,7 +76,7 @@ export function readBenchOptions(args: string[]): BenchOptions {
       "--beside <version>",
       "for scale: run two of the four oracles at this older version or commit, and compare; for tabs: compare with this version, commit or built folder",
     )
-    .option("--lots <n>", "for age: the number of lots (default: 350)", between(2, MAX_REPORTED_LOTS))
+    .option("--lots <n>", "for age, month and years: the number of lots (default: 350)", between(2, MAX_REPORTED_LOTS))
     .option("--rows <texts...>", "for age: only the rows whose names contain one of these texts")
     .showHelpAfterError()
     .parse(args, { from: "user" })

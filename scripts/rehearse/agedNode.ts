@@ -39,7 +39,7 @@ interface Gap {
 }
 
 const GAP_HASH_START = `0x${"ee".repeat(16)}`;
-const gapHash = (number: number) => GAP_HASH_START + number.toString(16).padStart(32, "0");
+export const gapHash = (number: number) => GAP_HASH_START + number.toString(16).padStart(32, "0");
 const timeIn = ({ edge, first, last, sec }: Gap, number: number) =>
   toQuantity(Number(edge.timestamp) + Math.floor((sec * (number - first + 1)) / (last - first + 2)));
 

@@ -91,7 +91,7 @@ export function marketKeeper(
   keeper: string,
   follower = openFollower(contracts.markets.runner!.provider!, deployment),
 ) {
-  const source = { names: ["markets"] as const, events: ["Borrow"], open: openBorrowers };
+  const source = { names: ["markets"] as const, events: ["Borrow"], open: openBorrowers, isUrgent: true };
   const follow = follower.follow(source);
 
   return async (turn: Turn): Promise<void> => {

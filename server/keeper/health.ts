@@ -3,7 +3,7 @@ import type { KeeperObstacle } from "../schemas/status.ts";
 // Whether a running keeper can do its work. A call that fails for one lease or facility is no obstacle, because a
 // stranger can cause that, and the keeper still serves the others.
 
-/** A turn that sends many calls takes minutes. */
+/** The longest time in which neither a turn ends nor a transaction is mined. */
 const LONGEST_MS = 1_800_000;
 
 export interface TurnResult {
@@ -29,7 +29,7 @@ export interface HealthOptions {
 export function keeperHealth({ everyMs, isLocal, gasHourCount, elapsedMs = () => performance.now() }: HealthOptions) {
   const figures = { turnAt: 0, actionCount: 0, failureCount: 0, alertCount: 0, searchCount: 0 };
   let ofTurn: KeeperObstacle | null = "starting";
-  let endedMs = elapsedMs();
+  let progressMs = elapsedMs();
   let isSearchFailing = false;
 
   return {
@@ -48,15 +48,17 @@ export function keeperHealth({ everyMs, isLocal, gasHourCount, elapsedMs = () =>
         figures.failureCount += 1;
         throw error;
       } finally {
-        endedMs = elapsedMs();
+        progressMs = elapsedMs();
       }
     },
+    /** Notes a mined transaction. A turn that sends hundreds takes hours. */
+    noteProgress: (): void => void (progressMs = elapsedMs()),
     /** Notes how the last search of the events ended. */
     noteSearch: (hasFailed: boolean): void => void (isSearchFailing = hasFailed),
     /** Counts a call that failed without ending its turn. */
     countFailure: (): void => void (figures.failureCount += 1),
     obstacle(): KeeperObstacle | null {
-      if (elapsedMs() - endedMs > everyMs + LONGEST_MS) return "stuck";
+      if (elapsedMs() - progressMs > everyMs + LONGEST_MS) return "stuck";
       const ofSearch = figures.searchCount === 0 ? null : isSearchFailing ? "failing" : "starting";
       return ofTurn ?? (gasHourCount() === 0 ? "gas" : ofSearch);
     },

@@ -9,7 +9,7 @@ import { FACILITY_STATES } from "../protocol/deal.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { nodeErrorOf } from "../protocol/nodeError.ts";
 import { Refusal } from "../protocol/refusal.ts";
-import { waitText, type Wait } from "../protocol/waits.ts";
+import { isAlert, waitText, type Wait } from "../protocol/waits.ts";
 import { rentWaitOf, type EventFacts } from "../chain/paymentWait.ts";
 import { convertedAssets, rateRayOf, vaultsOf } from "../protocol/currencies.ts";
 import {
@@ -29,10 +29,12 @@ import { computeKeeper } from "./compute/market.ts";
 import { currencyKeeper } from "./currencies.ts";
 import { feedKeeper } from "./feed.ts";
 import { openFollower } from "./follower.ts";
-import { leaseKeeper, nextEndAt, type UnsettledPeriod } from "./leases/lease.ts";
+import { leaseKeeper, nextEndAt, recordForLeases, type UnsettledPeriod } from "./leases/lease.ts";
 import { otherLeasesKeeper } from "./leases/others.ts";
-import { leaseRoll, type Roll } from "./leases/roll.ts";
+import { leaseRoll, type ReadLease, type Roll } from "./leases/roll.ts";
+import { openLoanWatch } from "./loanWatch.ts";
 import { openRecorder } from "./meters.ts";
+import { recordForObservations } from "./observe.ts";
 import { outageGrace } from "./outage.ts";
 import { listedLots, pledgedLots } from "../actions/pledgedLots.ts";
 import { powerKeeper } from "./power.ts";
@@ -84,6 +86,10 @@ export interface KeeperOptions {
    * Without it, the error ends the turn.
    */
   readonly onFailure?: (subject: string, error: unknown) => void;
+  /** Called as soon as an action is done. A turn can last for hours. */
+  readonly onAction?: (action: KeeperAction, nowAt: bigint) => void;
+  /** Called for an alert about a loan that is found in the middle of a turn. The turn's result has it too, if it lasts. */
+  readonly onAlert?: (wait: Wait, nowAt: bigint) => void;
 }
 
 export function startKeeper(contracts: Contracts, deployment: Deployment, options: KeeperOptions = {}): Keeper {
@@ -128,7 +134,8 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
   };
   const readRoll = leaseRoll(contracts, deployment, lotsOf, follower);
   const serve = leaseKeeper(contracts, parts);
-  const keepOtherLeases = otherLeasesKeeper(contracts, deployment, { serve, dustAssets, dayErrandCount });
+  const record = (all: readonly ReadLease[], turn: Turn) => recordForLeases(contracts, parts, all, turn);
+  const keepOtherLeases = otherLeasesKeeper(contracts, deployment, { serve, record, dustAssets, dayErrandCount });
   const sendUnlessResting = openRetries();
   const explained = tokenFailures(contracts, deployment);
 
@@ -136,11 +143,14 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
   const settleFinanced = async ({ financed, leaseIds, isWhole }: Roll, turn: Turn): Promise<Rents> => {
     const rents: Rents = { waiting: new Map(), leaseIds, owingLotIds: new Set(), heldPayees: new Set(), isWhole };
     // Most leases have no period that has ended. Asking that for all together saves a request for each.
-    const endsAt = await Promise.all(financed.map((one) => nextEndAt(contracts, one)));
-    for (const [place, one] of financed.entries()) {
+    const all = await Promise.all(
+      financed.map(async (one) => ({ ...one, nextEndAt: await nextEndAt(contracts, one) })),
+    );
+    await record(all, turn);
+    for (const one of all) {
       const { terms, status } = one.lease;
       const [doneCount, heldBefore] = [turn.actions.length, holdCount];
-      const wait = await serve({ ...one, nextEndAt: endsAt[place] }, turn);
+      const wait = await serve(one, turn);
       if (holdCount > heldBefore) rents.heldPayees.add(status.payee);
       if (status.owedAssets > 0n || turn.actions.length > doneCount) rents.owingLotIds.add(terms.lotId);
       if (wait !== undefined) rents.waiting.set(status.payee, [...(rents.waiting.get(status.payee) ?? []), wait]);
@@ -265,6 +275,8 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
         if (isDryRun && isNoted) return; // the first one would have done it
         if (!isDryRun) await (isUrgent ? sending() : sendUnlessResting(action, sending, nowAt));
         actions.push(action);
+        options.onAction?.(action, nowAt);
+        if (!isDryRun && !isAtMarkets) await watchLoans();
       };
       const defer = (wait: Wait) => void waiting.set(waitText(wait), wait);
       const isolate: Isolate = async (subject, keep) => {
@@ -280,6 +292,15 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
         }
       };
       const turn: Turn = { nowAt, isDryRun, actions, act, isolate, defer };
+      // A price can be void between an observation and its appraisal, so an early look reports only its alerts.
+      const alert = (wait: Wait) => (isAlert(wait.cause) ? options.onAlert?.(wait, nowAt) : undefined);
+      const watchLoans = openLoanWatch(async () => {
+        if (keepMarkets === undefined) return;
+        // After a start, the borrowers are not known yet. If this search fails, the one after the turn reports that.
+        follower.search().catch(() => undefined);
+        await isolate("markets", () => keepMarkets({ ...turn, defer: alert }));
+      });
+      let isAtMarkets = false;
       await isolate("currencies", () => keepCurrencies(turn));
       const roll = await readRoll(turn);
       const rents = await settleFinanced(roll, turn);
@@ -293,6 +314,11 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
         await isolate(`payments of ${address}`, async () => {
           if (await gather(address, turn)) await distribute(address, rents, incomes, turn);
         });
+      if (deployment.facilities.length > 1)
+        await isolate("meters of pledged lots", async () => {
+          const lotIds = await Promise.all(deployment.facilities.map(({ address }) => pledgedTo(address)));
+          await recordForObservations(contracts, recorder, lotIds.flat(), turn);
+        });
       for (const { address } of deployment.facilities) {
         await keepValue(address, turn);
         // On older contracts these steps can lose money: prices fall outside enforcement, and a close ends collecting.
@@ -305,7 +331,9 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
       if (keepMarkets !== undefined) {
         for (const place of vaultsOf(deployment))
           await isolate(`vault of ${place.asset}`, () => keepVault(contracts, deployment, place, turn));
+        isAtMarkets = true;
         await isolate("markets", () => keepMarkets(turn));
+        isAtMarkets = false;
       }
       await keepOtherLeases(roll, turn);
       // No error of the feed may lose the turn's result, which has the alerts.

@@ -1,10 +1,11 @@
 import { awaitsFirstReport } from "../actions/due/firstReport.ts";
-import { answerOrRefusal, send, type Contracts } from "../protocol/contracts.ts";
+import { answerOr, answerOrRefusal, send, type Contracts } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { DAY_SEC } from "../protocol/units.ts";
 import { causeOf } from "../protocol/waits.ts";
 import type { Turn } from "./action.ts";
 import type { Recorder } from "./meters.ts";
+import { recordTogether } from "./metersTogether.ts";
 
 // Shows the valuation how much of the time each pledged lot has worked (docs/rules/values.md, "Working share").
 
@@ -18,6 +19,22 @@ const PASSING = ["Valuation_DayObserved", "Valuation_DayNotRecent", "Valuation_T
 
 /** Observes the newest Final midnight of a facility's lots. Returns whether a working share changed. */
 export type Observe = (facility: string, lotIds: readonly bigint[], turn: Turn) => Promise<boolean>;
+
+/** Records together the meters for the next observations of some lots, which may be of many facilities. */
+export async function recordForObservations(
+  { valuation }: Contracts,
+  recorder: Recorder,
+  lotIds: readonly bigint[],
+  turn: Turn,
+): Promise<void> {
+  const dayAt = await recorder.newestDayAt(turn.nowAt, RECENT_SEC);
+  if (dayAt === undefined) return;
+  // An older valuation observes nothing.
+  const last = await Promise.all(lotIds.map((lotId) => answerOr(valuation.observationOf(lotId), { dayAt })));
+  const dueIds = lotIds.filter((_, place) => last[place]!.dayAt < dayAt);
+  const meters = dueIds.flatMap((lotId) => [dayAt, dayAt - OBSERVED_SEC].map((at) => ({ lotId, at })));
+  await recordTogether(recorder, meters, turn);
+}
 
 export function observer(contracts: Contracts, recorder: Recorder): Observe {
   const { telemetry, valuation } = contracts;

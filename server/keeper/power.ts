@@ -5,6 +5,7 @@ import { DAY_SEC, HOUR_SEC } from "../protocol/units.ts";
 import { causeOf, type Cause } from "../protocol/waits.ts";
 import type { Turn } from "./action.ts";
 import type { Recorder } from "./meters.ts";
+import { prepareTogether, type MeteredCall } from "./metersTogether.ts";
 
 // Settles the commitments of lots to power events (docs/rules/power.md). Only an attested lot can be committed, once
 // for each hour, so strangers cannot multiply this work. Programmes and events, which anyone can make, are never
@@ -56,16 +57,22 @@ export function powerKeeper({ power }: Contracts, recorder: Recorder, dustAssets
     knownCount = count;
   };
 
-  /** Dust is settled only if another commitment waits for it. */
-  const settle = async (id: bigint, turn: Turn, isAwaited = false): Promise<Rest> => {
-    const { nowAt, act } = turn;
+  /** A commitment's settlement. Undefined if it is settled, has lapsed, or is dust for which no other one waits. */
+  const findCall = async (id: bigint, nowAt: bigint, isAwaited = false): Promise<MeteredCall | undefined> => {
     const { isSettled, offeredWh, assetsPerMWh, untilAt, programmeId } = await termsOf(power, id);
     const isDust = !isAwaited && (offeredWh * assetsPerMWh) / WH_PER_MWH < (await dustAssets());
-    const done = { untilAt: nowAt + HOUR_SEC, isDone: true };
-    if (isSettled || isDust || nowAt >= untilAt + LAPSE_SEC) return done;
+    if (isSettled || isDust || nowAt >= untilAt + LAPSE_SEC) return undefined;
     const lastAt = untilAt + ((await power.programmeOf(programmeId)).terms.kind === MINING ? 0n : AFTER_SEC);
-    if (nowAt < lastAt) return { untilAt: lastAt };
-    const obstacle = await recorder.prepare(() => power.settle.staticCall(id), lastAt, turn);
+    return { ask: () => power.settle.staticCall(id), lastAt };
+  };
+
+  const settle = async (id: bigint, turn: Turn, isAwaited = false): Promise<Rest> => {
+    const { nowAt, act } = turn;
+    const done = { untilAt: nowAt + HOUR_SEC, isDone: true };
+    const call = await findCall(id, nowAt, isAwaited);
+    if (call === undefined) return done;
+    if (nowAt < call.lastAt) return { untilAt: call.lastAt };
+    const obstacle = await recorder.prepare(call.ask, call.lastAt, turn);
     if (obstacle instanceof Refusal && obstacle.code === "Power_SettleFirst") {
       const earlier = await settle(BigInt(obstacle.facts["commitmentId"]!), turn, true);
       return earlier.isDone === true ? { untilAt: 0n } : earlier;
@@ -77,7 +84,15 @@ export function powerKeeper({ power }: Contracts, recorder: Recorder, dustAssets
   };
 
   return async (turn: Turn): Promise<void> => {
-    await noteNew(turn.nowAt);
+    const { nowAt } = turn;
+    await noteNew(nowAt);
+    const dueIds = [...open].flatMap(([id, { untilAt }]) => (nowAt >= untilAt ? [id] : []));
+    if (dueIds.length > 1) {
+      // If this fails, settling the commitment reports the error.
+      const calls = await Promise.all(dueIds.map((id) => findCall(id, nowAt).catch(() => undefined)));
+      const ended = calls.filter((call) => call !== undefined).filter(({ lastAt }) => nowAt >= lastAt);
+      await prepareTogether(recorder, ended, turn);
+    }
     for (const [id, before] of open) {
       const subject = subjectOf(id);
       if (turn.nowAt >= before.untilAt) {

@@ -19,7 +19,7 @@ import type { SwitchingProvider } from "../../chain/rpc.ts";
 import { turnRunner } from "../../chain/turnRunner.ts";
 import { renewRegularly } from "../../chain/wholeHistory.ts";
 import { contractsAt } from "../../protocol/contracts.ts";
-import { isAlert, waitText } from "../../protocol/waits.ts";
+import { isAlert, waitText, type Wait } from "../../protocol/waits.ts";
 import { wholeOption } from "../commandContext.ts";
 import { lotsIn } from "../deploy/flags.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
@@ -108,6 +108,20 @@ async function run(options: Options): Promise<void> {
       health.countFailure();
       say(`${subject}: ${messageOf(error)}`);
     };
+    const print = (text: string, line: object) => {
+      const json = () =>
+        JSON.stringify(line, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
+      process.stdout.write(`${options.json === true ? json() : text}\n`);
+    };
+    let saidBefore = new Set<string>();
+    /** A wait that continues unchanged is printed only once. */
+    const printWait = (wait: Wait, at: bigint) => {
+      const waits = waitText(wait);
+      if (saidBefore.has(waits)) return;
+      saidBefore.add(waits);
+      print(`waits: ${waits}`, { dryRun: isDryRun, at, waits, ...wait });
+      if (isAlert(wait.cause)) say(`alert: ${waits}`);
+    };
     const dayErrandCount = Number(options.errands);
     const keeper = startKeeper(contracts, deployment, {
       isDryRun,
@@ -117,29 +131,20 @@ async function run(options: Options): Promise<void> {
       dayErrandCount,
       feedLotIds: options.feedLots,
       onFailure,
+      onAction({ verb, subject }, at) {
+        health.noteProgress();
+        print(`${isDryRun ? "would " : ""}${verb} ${subject}`, { dryRun: isDryRun, at, verb, subject });
+      },
+      onAlert: printWait,
     });
-    const print = (text: string, line: object) => {
-      const json = () =>
-        JSON.stringify(line, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
-      process.stdout.write(`${options.json === true ? json() : text}\n`);
-    };
-    let saidBefore = new Set<string>();
     const turn = async () => {
       const { failureCount } = health.figures();
       const block = await provider.getBlock("latest");
       const nowAt = BigInt(block?.timestamp ?? 0);
       if (typeof block?.hash === "string") await runner.begin(block.hash);
       const { actions, waiting } = await keeper.run(nowAt);
-      const head = { dryRun: isDryRun, at: nowAt };
-      for (const { verb, subject } of actions)
-        print(`${isDryRun ? "would " : ""}${verb} ${subject}`, { ...head, verb, subject });
-      // A wait that continues unchanged is printed only once.
-      const waits = waiting.map((wait) => ({ waits: waitText(wait), ...wait }));
-      for (const wait of waits.filter(({ waits: text }) => !saidBefore.has(text))) {
-        print(`waits: ${wait.waits}`, { ...head, ...wait });
-        if (isAlert(wait.cause)) say(`alert: ${wait.waits}`);
-      }
-      saidBefore = new Set(waits.map(({ waits: text }) => text));
+      for (const wait of waiting) printWait(wait, nowAt);
+      saidBefore = new Set(waiting.map((wait) => waitText(wait)));
       if (!isDryRun) await gas.look(actions.length > 0 || health.figures().failureCount > failureCount);
       const alertCount = waiting.filter(({ cause }) => isAlert(cause)).length;
       const isSearching = waiting.some(({ cause }) => cause.kind === "Searching");

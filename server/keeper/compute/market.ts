@@ -5,6 +5,7 @@ import { HOUR_SEC } from "../../protocol/units.ts";
 import type { LotWait, Turn } from "../action.ts";
 import { openFollower } from "../follower.ts";
 import type { Recorder } from "../meters.ts";
+import { prepareTogether } from "../metersTogether.ts";
 import { frozenPayee } from "../tokens.ts";
 import { openErrands, type Errand } from "./errands.ts";
 import { assignments, closings, fillings, premiums, refunds } from "./holders.ts";
@@ -66,7 +67,14 @@ export function computeKeeper(
     const worthy = (errands: Errand[]) => errands.filter(({ assets }) => assets >= leastAssets);
 
     const waits: LotWait[] = [];
-    for (const series of unfinished(book).filter(({ settledUntilAt, endAt }) => settledUntilAt < endAt)) {
+    const running = unfinished(book).filter(({ settledUntilAt, endAt }) => settledUntilAt < endAt);
+    if (running.length > 1) {
+      // If this fails, settling the series reports the error.
+      const days = running.map((series) => one.findDueDay(series, leastAssets, nowAt).catch(() => undefined));
+      const calls = (await Promise.all(days)).filter((call) => call !== undefined);
+      await prepareTogether(parts.recorder, calls, turn);
+    }
+    for (const series of running) {
       const name = `series ${seriesName(series.seriesId)}`;
       await isolate(name, () => one.watch(series, turn));
       await isolate(`price of ${name}`, () => one.reprice(series, turn));

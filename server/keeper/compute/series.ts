@@ -12,6 +12,7 @@ import { DAY_SEC, HOUR_SEC } from "../../protocol/units.ts";
 import { causeOf, type Cause } from "../../protocol/waits.ts";
 import type { LotWait, Turn } from "../action.ts";
 import type { Recorder } from "../meters.ts";
+import type { MeteredCall } from "../metersTogether.ts";
 
 // The keeper's work on one series: its auction, its backing, its days, and what its forward sales count for. An auditor
 // must attest a lot before it has series, so strangers cannot multiply this work.
@@ -24,6 +25,8 @@ export interface SeriesKeeper {
   watch(series: Series, turn: Turn): Promise<void>;
   /** Records that it may sell again, or may not, so that its price falls only while somebody may buy. */
   reprice(series: Series, turn: Turn): Promise<void>;
+  /** The settlement of its first day that is due, unless that is known to wait. */
+  findDueDay(series: Series, dustAssets: bigint, nowAt: bigint): Promise<MeteredCall | undefined>;
   /** Settles its days that have ended. Returns the first that has to wait. */
   settle(series: Series, dustAssets: bigint, turn: Turn): Promise<LotWait | undefined>;
   count(series: Series, turn: Turn): Promise<void>;
@@ -68,9 +71,27 @@ export function seriesKeeper(
     (await registry.isFrozen(lotId)) ||
     (await registry.country(lotId)) !== country;
 
-  const settleDay = async (series: Series, dayAt: bigint, turn: Turn): Promise<Cause | undefined> => {
+  const findOpenWindow = (series: Series, dayAt: bigint, nowAt: bigint): Cause | undefined => {
     const known = unfinal.get(series);
-    if (known?.dayAt === dayAt && turn.nowAt < known.cause.untilAt) return known.cause;
+    return known?.dayAt === dayAt && nowAt < known.cause.untilAt ? known.cause : undefined;
+  };
+
+  /** The days of a series that have ended. Undefined if there is none, or if they are not worth their gas yet. */
+  const readEndedDays = async ({ seriesId, terms }: Series, dustAssets: bigint, nowAt: bigint) => {
+    const { settledUntilAt, endAt, funds } = await market.statusOf(seriesId);
+    const firstDayAt = settledUntilAt - (settledUntilAt % DAY_SEC);
+    if (settledUntilAt >= endAt || nowAt < firstDayAt + DAY_SEC) return undefined;
+    const [isOver, isSold] = [nowAt - (nowAt % DAY_SEC) >= endAt, funds.escrowAssets > 0n];
+    if (!isOver && !isSold) return undefined;
+    // A payment date waits for the days of a pledged lot, however little they earn.
+    if (!isOver && funds.escrowAssets < dustAssets && (await registry.lienHolder(terms.lotId)) === ZeroAddress)
+      return undefined;
+    return { firstDayAt, endAt, isSold };
+  };
+
+  const settleDay = async (series: Series, dayAt: bigint, turn: Turn): Promise<Cause | undefined> => {
+    const openWindow = findOpenWindow(series, dayAt, turn.nowAt);
+    if (openWindow !== undefined) return openWindow;
     const { seriesId } = series;
     const obstacle = await recorder.prepare(() => market.settle.staticCall(seriesId, 1), dayAt + DAY_SEC, turn);
     if (obstacle instanceof Refusal) return causeOfDay(obstacle);
@@ -123,21 +144,23 @@ export function seriesKeeper(
       repricedAt.set(series, hourAt);
     },
 
+    async findDueDay(series, dustAssets, nowAt) {
+      const days = await readEndedDays(series, dustAssets, nowAt);
+      if (days?.isSold !== true || findOpenWindow(series, days.firstDayAt, nowAt) !== undefined) return undefined;
+      return { ask: () => market.settle.staticCall(series.seriesId, 1), lastAt: days.firstDayAt + DAY_SEC };
+    },
+
     async settle(series, dustAssets, turn) {
       const { seriesId, terms } = series;
-      const { settledUntilAt, endAt, funds } = await market.statusOf(seriesId);
-      const firstDayAt = settledUntilAt - (settledUntilAt % DAY_SEC);
-      if (settledUntilAt >= endAt || turn.nowAt < firstDayAt + DAY_SEC) return undefined;
-      const isOver = turn.nowAt - (turn.nowAt % DAY_SEC) >= endAt;
-      if (funds.escrowAssets === 0n) {
-        // Nothing is sold. One transaction at the end frees its place on the lot.
+      const days = await readEndedDays(series, dustAssets, turn.nowAt);
+      if (days === undefined) return undefined;
+      const { firstDayAt, endAt, isSold } = days;
+      if (!isSold) {
+        // One transaction at the end frees its place on the lot.
         const subject = `series ${seriesName(seriesId)}, which has nothing sold`;
-        if (isOver) await turn.act({ verb: "settle", subject }, () => send(market.settle(seriesId, 31)));
+        await turn.act({ verb: "settle", subject }, () => send(market.settle(seriesId, 31)));
         return undefined;
       }
-      // A payment date waits for the days of a pledged lot, however little they earn.
-      if (!isOver && funds.escrowAssets < dustAssets && (await registry.lienHolder(terms.lotId)) === ZeroAddress)
-        return undefined;
       for (let dayAt = firstDayAt; dayAt < min(endAt, turn.nowAt - DAY_SEC + 1n); dayAt += DAY_SEC) {
         const cause = await settleDay(series, dayAt, turn);
         if (cause !== undefined) return { lotId: terms.lotId, subject: dayText(seriesId, dayAt), cause };

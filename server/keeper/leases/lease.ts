@@ -10,6 +10,7 @@ import { Refusal } from "../../protocol/refusal.ts";
 import { causeOf, type RentCause, type Wait } from "../../protocol/waits.ts";
 import { Postponed, type Turn } from "../action.ts";
 import { callerOf, type CallerParts } from "../caller.ts";
+import { recordTogether, type NeededMeter } from "../metersTogether.ts";
 import { isUnaffordable, withGrowingGas } from "../retries.ts";
 import type { ReadLease } from "./roll.ts";
 import { declareSilence } from "./silence.ts";
@@ -28,6 +29,25 @@ export async function nextEndAt({ leases }: Contracts, { leaseId, lease }: ReadL
   const { settledCount, endCount } = lease.status;
   if (settledCount >= endCount) return undefined;
   return (await leases.periodAt(leaseId, settledCount).catch(() => undefined))?.untilAt;
+}
+
+/** Records together the meters that the due invoices of some leases read. */
+export async function recordForLeases(
+  contracts: Contracts,
+  { recorder }: Pick<CallerParts, "recorder">,
+  all: readonly ReadLease[],
+  turn: Turn,
+): Promise<void> {
+  const due = all.filter(({ nextEndAt = 0n }) => nextEndAt <= turn.nowAt);
+  if (due.length < 2) return;
+  const meters: NeededMeter[] = [];
+  const addMeters = async ({ leaseId, lease }: ReadLease) => {
+    for await (const { meterTimesAt } of duePeriods(contracts, leaseId, lease, turn.nowAt))
+      for (const at of meterTimesAt) meters.push({ lotId: lease.terms.lotId, at });
+  };
+  // If one fails, serving its lease reports the error.
+  await Promise.allSettled(due.map(addMeters));
+  await recordTogether(recorder, meters, turn);
 }
 
 export function leaseKeeper(contracts: Contracts, parts: CallerParts): ServeLease {

@@ -24,6 +24,8 @@ const ERRAND_GAS = 500_000;
 
 interface Parts extends Pick<CallerParts, "dustAssets"> {
   readonly serve: ServeLease;
+  /** Records together the meters of the leases that are served next. */
+  readonly record?: (leases: readonly ReadLease[], turn: Turn) => Promise<void>;
   readonly dayErrandCount: number;
 }
 
@@ -37,12 +39,15 @@ export function otherLeasesKeeper(contracts: Contracts, deployment: Deployment, 
     return source !== (await currencies?.convertedIndexOf(computeIndex, terms.asset));
   };
 
+  const read = async (leaseId: bigint) => ({ leaseId, lease: await leases.lease(leaseId), facilities: [] });
+  const record = async (leaseIds: readonly bigint[], turn: Turn) =>
+    await parts.record?.(await Promise.all(leaseIds.map(read)), turn);
   const serving = (foreignWaitSec: bigint) => async (leaseId: bigint, turn: Turn) => {
-    const one = { leaseId, lease: await leases.lease(leaseId), facilities: [] };
+    const one = await read(leaseId);
     const unsettled = await parts.serve(one, turn, turn.nowAt - ((await hasForeignIndex(one)) ? foreignWaitSec : 0n));
     return unsettled && { rent: unsettled.rent, cause: unsettled.cause };
   };
-  const attested = openQueue(contracts, "leases without a facility", parts.dayErrandCount, serving(0n));
+  const attested = openQueue(contracts, "leases without a facility", parts.dayErrandCount, serving(0n), record);
   const fewCount = Math.ceil(parts.dayErrandCount / UNATTESTED_PARTS);
   // A foreign index can make an invoice fail in its block, but only until the lease's floor applies.
   const unattested = openQueue(contracts, "leases of unattested lots", fewCount, serving(INDEX_WAIT_SEC));
@@ -83,6 +88,7 @@ function openQueue(
   subject: string,
   dayCount: number,
   serve: (leaseId: bigint, turn: Turn) => Promise<Wait | undefined>,
+  record?: (leaseIds: readonly bigint[], turn: Turn) => Promise<void>,
 ) {
   const queuedIds = new Set<bigint>();
   /** What each lease waited for when it was last tried, and when it may queue again. */
@@ -108,7 +114,10 @@ function openQueue(
       }
     };
     const isCrowded = Math.max(queuedIds.size, tried.size) > TURN_COUNT;
-    for (const leaseId of [...queuedIds].slice(0, TURN_COUNT)) {
+    const nextIds = [...queuedIds].slice(0, TURN_COUNT);
+    if (record !== undefined && nextIds.length > 1 && today.count < mostCount)
+      await turn.isolate(`meters of ${subject}`, () => record(nextIds, { ...turn, act }));
+    for (const leaseId of nextIds) {
       if (today.count >= mostCount) break;
       queuedIds.delete(leaseId);
       await turn.isolate(`lease ${leaseId}`, async () => {

@@ -105,9 +105,7 @@ describe("keeper of the vault and the markets", function () {
     expect((await run(keeperOf(true))).map((action) => action.split(" ")[0])).to.deep.equal([
       "record",
       "settle",
-      "record",
       "settle",
-      "record", // the midnight that is observed; the dry run has not recorded it for the leases
       "observe",
       "observe",
       "appraise",

@@ -26,4 +26,16 @@ describe("a keeper's health", () => {
     expect(health.obstacle()).to.equal("stuck");
     expect(health.figures()).to.include({ actionCount: 6, failureCount: 2, alertCount: 1 });
   });
+
+  it("is not stuck during a long turn, as long as its transactions are mined", async () => {
+    let elapsedMs = 0;
+    const health = keeperHealth({ everyMs: 0, isLocal: true, elapsedMs: () => elapsedMs, gasHourCount: () => 5 });
+    await health.during(() => Promise.resolve({ blockAt: 0n, actionCount: 0, alertCount: 0 }));
+    elapsedMs += 1_800_000;
+    health.noteProgress();
+    elapsedMs += 1_800_000;
+    expect(health.obstacle()).to.equal(null);
+    elapsedMs += 1;
+    expect(health.obstacle()).to.equal("stuck");
+  });
 });

@@ -60,7 +60,8 @@ describe("keeper", function () {
     await stage.advanceTo(at);
     const { actions } = await keeper.run(BigInt(at));
     // Valuing has its own test below, and the telemetry feed has its own file.
-    const own = actions.filter((action) => !isValuing(action) && action.verb !== "update");
+    const isOfRent = (place: number) => actions[place + 1]?.verb === "settle";
+    const own = actions.filter((action, place) => (!isValuing(action) || isOfRent(place)) && action.verb !== "update");
     return own.map(({ verb, subject }) => `${verb} ${subject}`);
   };
   const place = () => stage.world.deployment.facilities[0]!;
@@ -71,9 +72,8 @@ describe("keeper", function () {
     expect(await verbs(FEBRUARY_AT + DAY_SEC - 60)).to.deep.equal([]);
     const done = await verbs(FEBRUARY_AT + DAY_SEC + 60);
     expect(done).to.deep.equal([
-      `record lot 1, epoch ${LAST}`,
+      `record lots 1, 2, epoch ${LAST}`,
       "settle lease 1, period 0",
-      `record lot 2, epoch ${LAST}`,
       "settle lease 2, period 0",
       `collect ${place().address}`,
     ]);
@@ -92,13 +92,7 @@ describe("keeper", function () {
 
   it("does all of it when it comes late, as soon as the rent is there, which is where the books say", async () => {
     const done = await verbs(FIRST_PAYMENT_AT + DAY_SEC);
-    expect(done.map((action) => action.split(" ")[0])).to.deep.equal([
-      "record",
-      "settle",
-      "record",
-      "settle",
-      "collect",
-    ]);
+    expect(done.map((action) => action.split(" ")[0])).to.deep.equal(["record", "settle", "settle", "collect"]);
     await payRent();
     expect(await verbs(FIRST_PAYMENT_AT + DAY_SEC + 60)).to.deep.equal([
       `collect ${place().address}`,
@@ -134,8 +128,7 @@ describe("keeper", function () {
     });
     keeper = startKeeper({ ...stage.contracts, leases: waiting }, stage.world.deployment);
     expect(await verbs(FIRST_PAYMENT_AT)).to.deep.equal([
-      `record lot 1, epoch ${LAST}`,
-      `record lot 2, epoch ${LAST}`,
+      `record lots 1, 2, epoch ${LAST}`,
       "settle lease 2, period 0",
     ]);
     keeper = startKeeper(stage.contracts, stage.world.deployment);
