@@ -36,6 +36,7 @@ export const RECEIPT_READERS: Readonly<Record<string, string>> = {
   "server/chain/logs.ts": "it reads the events of a block that it names by its hash",
   "server/chain/receiptLogs.ts": "it reads the events of a block that it names by its hash",
   "server/chain/forgotten.ts": "it has found the transaction in a block",
+  "server/cli/oracle/receiptCheck.ts": "it only tries whether a node has the method",
   "simulate/chain.ts": "its chain runs in the process, and mines before it answers",
   "web/wallet/catchUp.ts": "it only makes a wallet notice a block, and does not read the answer",
   "world/statement.ts": "it reads the gas of events that are in blocks",
