@@ -20,6 +20,7 @@ import { limitConnections } from "./connections.ts";
 import { dealMetrics } from "./dealMetrics.ts";
 import { fleetMetrics } from "./fleetMetrics.ts";
 import { clientOf, type Api } from "./http.ts";
+import { indexLists } from "./listIndexing.ts";
 import { loggerOf } from "./logger.ts";
 import { metrics, requestMetrics, type VoterFigures } from "./metrics.ts";
 import { minBlock, type Following } from "./minBlock.ts";
@@ -32,6 +33,8 @@ import { HttpProblem, onClientError, problems, sendProblem, tooMany } from "./pr
 import { lateSerializers } from "./serializers.ts";
 import { openStreams } from "./stream.ts";
 import { sessions } from "./session.ts";
+import { limitUnread } from "./unreadAnswers.ts";
+import { limitWork } from "./workPlaces.ts";
 import { accessRoutes } from "./routes/access.ts";
 import { accountRoutes } from "./routes/accounts.ts";
 import { chainReadRoutes } from "./routes/chainReads.ts";
@@ -175,6 +178,7 @@ async function limitLoad(app: Api, config: Config): Promise<void> {
     errorResponseBuilder: (request, { max, ttl }) => tooMany(max, windowOf(request), Math.ceil(ttl / 1000)),
   });
   bodyBudget(app, config.ingestBytes);
+  limitUnread(app);
 }
 
 /** The time over which a route counts requests, in words. */
@@ -239,6 +243,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   problems(app, pages);
   await openapi(app, VERSION);
   const kept = answering(app, sources, config);
+  limitWork(app, config);
   const documents = openDocuments(app);
   const streams = openStreams(app, {
     sources,
@@ -261,6 +266,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   marketRoutes(app, sources);
   vaultRoutes(app, sources);
   registryRoutes(app, sources);
+  indexLists(app, sources);
   accessRoutes(app, sources);
   if (options.isOracle !== true) {
     fleetMetricsRoutes(app, fleetMetrics(sources));

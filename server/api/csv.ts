@@ -31,9 +31,14 @@ function sameColumn(a: readonly string[], b: readonly string[]): boolean {
 
 /** A list as CSV, with a header line. */
 export function csvOf(schema: TSchema, items: readonly unknown[]): string {
+  return csvOfRows([columnsOf(schema).map((column) => column.join("."))]) + writeCsvRows(schema, items);
+}
+
+/** Items as lines of CSV, without a header line. */
+export function writeCsvRows(schema: TSchema, items: readonly unknown[]): string {
   const columns = columnsOf(schema);
   const rows = items.map((item) => columns.map((column) => cellOf(valueAt(item, column))));
-  return stringify([columns.map((column) => column.join(".")), ...rows], { record_delimiter: "\r\n" });
+  return stringify(rows, { record_delimiter: "\r\n" });
 }
 
 /** Rows of texts as CSV. */

@@ -37,6 +37,8 @@ export interface AnswerCounts {
 type Make = () => Promise<Answer | undefined>;
 
 interface Maker {
+  /** Is waited for before the request makes the answer itself; undefined if it may at once. */
+  readonly admit?: () => Promise<void> | undefined;
   readonly make: Make;
   /** Whether the answer before may be given while a new one is made, within `staleMs`. */
   readonly mayBeStale: boolean;
@@ -59,6 +61,8 @@ const MAX_RENEWAL_COUNT = 256;
 /** After so many failures of others, a request stops waiting and tries itself. */
 const MAX_WAIT_COUNT = 2;
 const RECENT_BLOCK_COUNT = 64;
+
+const nameAnswer = ({ documentCount, key }: Inputs) => `${documentCount ?? ""} ${key}`;
 
 export function openKeptAnswers({ cacheBytes, staleMs }: Pick<Config, "cacheBytes" | "staleMs">) {
   const kept = new LRUCache<string, Answer>({
@@ -113,9 +117,15 @@ export function openKeptAnswers({ cacheBytes, staleMs }: Pick<Config, "cacheByte
   };
 
   return {
-    async answerFor({ key, head, documentCount }: Inputs, maker: Maker): ReturnType<Make> {
+    /** Whether a request would have to make its answer, because that is neither kept nor under way. */
+    lacks(inputs: Inputs): boolean {
+      const [hash, name] = [inputs.head?.hash ?? "", nameAnswer(inputs)];
+      return kept.peek(name)?.block?.hash !== hash && !underWay.has(`${hash} ${name}`) && !due.has(name);
+    },
+
+    async answerFor(inputs: Inputs, maker: Maker): ReturnType<Make> {
       const { make, mayBeStale, minBlock = 0n, renew } = maker;
-      const [hash, name] = [head?.hash ?? "", `${documentCount ?? ""} ${key}`];
+      const [hash, name] = [inputs.head?.hash ?? "", nameAnswer(inputs)];
       const flight = `${hash} ${name}`;
       const hit = (answer: Answer) => {
         hits += 1;
@@ -133,6 +143,8 @@ export function openKeptAnswers({ cacheBytes, staleMs }: Pick<Config, "cacheByte
         const answer = await underWay.get(flight)!.catch(() => undefined); // its own request reports the error
         if (answer !== undefined) return hit(answer);
       }
+      const admitted = maker.admit?.();
+      if (admitted !== undefined) await admitted;
       due.delete(name);
       return await makeAndKeep(hash, name, async () => {
         const startMs = performance.now();

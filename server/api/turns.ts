@@ -1,4 +1,5 @@
 import { openQueue, type Queue } from "../base/queue.ts";
+import { leavePlace } from "./workPlaces.ts";
 
 /** Runs work after the work before it, or refuses it at once if too much waits. */
 export type InTurn = <T>(work: () => Promise<T>) => Promise<T>;
@@ -25,6 +26,7 @@ export function openFairTurns(maxWaitingCount: number, busy: () => Error): InFai
   return async (client, work) => {
     const own = clients.get(client) ?? { queue: openQueue(), waitingCount: 0 };
     if (own.waitingCount >= maxWaitingCount - waitingCount) throw busy();
+    leavePlace();
     clients.set(client, own);
     own.waitingCount++;
     waitingCount++;

@@ -1,5 +1,5 @@
 import { closeSync, fsyncSync, openSync, renameSync, writeFileSync } from "node:fs";
-import { open, rename, rm, writeFile } from "node:fs/promises";
+import { open, rename, rm, statfs, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 
 // Writes files that survive a power cut: a file is written, synced and renamed, then its folder is synced.
@@ -71,4 +71,13 @@ export function syncFolderSync(folder: string): void {
   } finally {
     closeSync(handle);
   }
+}
+
+/**
+ * The free bytes of a folder's disk, and its reserve: the last 4 GiB, or a quarter of a smaller disk. What anybody can
+ * send is not stored in the reserve.
+ */
+export async function readDiskRoom(folder: string): Promise<{ freeBytes: number; reservedBytes: number }> {
+  const { bavail, blocks, bsize } = await statfs(folder);
+  return { freeBytes: bavail * bsize, reservedBytes: Math.min(4 * 2 ** 30, (blocks * bsize) / 4) };
 }

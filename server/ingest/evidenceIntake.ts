@@ -1,6 +1,7 @@
 import type { Provider } from "ethers";
 import { LRUCache } from "lru-cache";
 
+import { listAttestedSizes } from "../chain/attestedLots.ts";
 import { eventSql } from "../chain/eventFields.ts";
 import { headBlock, settledBlock, type BlockRow } from "../chain/events.ts";
 import { openQueue } from "../base/queue.ts";
@@ -12,19 +13,17 @@ import type { NodePoint } from "../protocol/telemetry/nodePoint.ts";
 import type { Db } from "../store/db.ts";
 import { openEvidenceRoom, type EvidenceRoomOptions } from "./evidenceRoom.ts";
 import type { EvidenceSink } from "./sinks.ts";
-import { requireSpace } from "./uploads.ts";
+import { refuseReserved, requireSpace, type DiskOptions } from "./uploads.ts";
 
 // Keeps the newest evidence of each node's GPUs, for the auditors. It is not judged here: the auditor checks it anyway. It
 // must be signed by the node, so that nobody else can replace it.
 
-export interface EvidenceIntakeOptions extends EvidenceRoomOptions {
+export interface EvidenceIntakeOptions extends EvidenceRoomOptions, DiskOptions {
   readonly db: Db;
   /** Gives the hash of a block that another oracle named. Without it, only this oracle's own choice is confirmed. */
   readonly provider?: Pick<Provider, "getBlock">;
   /** The domain that readings are signed in. */
   readonly domain: Hex;
-  /** Nothing is accepted if the disk has less free space than this. */
-  readonly minFreeBytes?: number;
 }
 
 /** A block of this age is not replaced any more on the usual chains. */
@@ -32,7 +31,7 @@ const SETTLED_SEC = 900n;
 const SWEEP_MS = 86_400_000;
 
 export async function openEvidenceIntake(options: EvidenceIntakeOptions): Promise<EvidenceSink> {
-  const { db, folder, domain, provider, minFreeBytes } = options;
+  const { db, folder, domain, provider } = options;
   const room = await openEvidenceRoom(options);
   const writes = openQueue();
   const confirmed = new LRUCache<bigint, BlockRow>({
@@ -53,6 +52,7 @@ export async function openEvidenceIntake(options: EvidenceIntakeOptions): Promis
 
   return {
     find: (nodeId) => room.find(nodeId),
+    open: (nodeId) => room.open(nodeId),
 
     async take(nodeId, { text, signature }) {
       const node = await nodeOf(db, nodeId);
@@ -70,7 +70,9 @@ export async function openEvidenceIntake(options: EvidenceIntakeOptions): Promis
         const isNewer = blockNumber >= knownNumber || knownNumber > headNumber;
         demand(isNewer, "Evidence_Older", { nodeId, blockNumber, knownNumber });
         await forgetRevoked();
-        await requireSpace(folder, minFreeBytes);
+        // The room of the other sites is small, so it needs no further limit.
+        if ((await requireSpace(folder, options)) && node.isAttested && !(await isCovered(db, nodeId)))
+          refuseReserved();
         await room.keep(nodeId, { text, signature }, node.isAttested);
         return "kept";
       });
@@ -89,6 +91,28 @@ export async function openEvidenceIntake(options: EvidenceIntakeOptions): Promis
 }
 
 const revoked = eventSql("registry", "NodeRevoked", "r");
+
+/**
+ * Whether a node may use the disk's reserve. A host has at least one GPU, so a site's first nodes may, as many as its
+ * attested lots have GPUs. An operator with one small attested lot could otherwise fill the reserve with further keys.
+ */
+async function isCovered(db: Db, nodeId: bigint): Promise<boolean> {
+  const registered = eventSql("registry", "NodeRegistered", "e");
+  const placed = eventSql("registry", ["LotRegistered", "LotMoved"], "p");
+  const site = `(select ${registered.text("siteId")} from events e
+    where ${registered.is} and ${registered.text("nodeId")} = $1)`;
+  const { rows } = await db.query<{ nodeCount: bigint; lotIds: string[] }>(
+    `select array(select distinct ${placed.text("lotId")} from events p
+         where ${placed.is} and ${placed.text("siteId")} = ${site}) "lotIds",
+       (select count(*) from events e where ${registered.is} and ${registered.text("siteId")} = ${site}
+         and ${registered.text("nodeId")}::int8 <= $1::int8
+         and ${registered.text("nodeId")} not in (select ${revoked.text("nodeId")} from events r where ${revoked.is}))
+         "nodeCount"`,
+    [String(nodeId)],
+  );
+  const [{ nodeCount, lotIds }, sizes] = [rows[0]!, await listAttestedSizes(db)];
+  return nodeCount <= lotIds.reduce((sum, lotId) => sum + (sizes.get(BigInt(lotId)) ?? 0), 0);
+}
 
 async function revokedNodes(db: Db): Promise<bigint[]> {
   const { rows } = await db.query<{ id: string }>(

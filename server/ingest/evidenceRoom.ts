@@ -1,10 +1,11 @@
-import { copyFile, mkdir, readFile, readdir, rm, stat } from "node:fs/promises";
+import { copyFile, mkdir, open, readFile, readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 
 import { replaceFile } from "../base/disk.ts";
 import { codeOf } from "../base/failure.ts";
 import { RetryLater } from "../base/retryLater.ts";
 import type { SignedEvidence } from "../audit/nodeEvidence.ts";
+import type { EvidenceFile } from "./sinks.ts";
 
 // The files of the nodes' evidence, one for each node. Anyone can register a node. So nodes that no auditor has seen
 // share a small room of their own, and cannot take that of the others.
@@ -50,6 +51,21 @@ export async function openEvidenceRoom(options: EvidenceRoomOptions) {
       for (const file of filesOf(nodeId)) {
         const text = await readFile(file, "utf8").catch(orNone);
         if (text !== undefined) return JSON.parse(text) as SignedEvidence;
+      }
+      return undefined;
+    },
+
+    async open(nodeId: bigint): Promise<EvidenceFile | undefined> {
+      for (const file of filesOf(nodeId)) {
+        const handle = await open(file).catch(orNone);
+        if (handle === undefined) continue;
+        try {
+          const { size, mtimeMs } = await handle.stat();
+          return { json: handle.createReadStream(), byteCount: size, stamp: `${mtimeMs} ${size}` };
+        } catch (error) {
+          await handle.close();
+          throw error;
+        }
       }
       return undefined;
     },

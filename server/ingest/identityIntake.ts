@@ -1,14 +1,21 @@
 import type { Hex } from "../protocol/bytes.ts";
 import { identityAnchor, nodeKeyHash } from "../protocol/telemetry/identity.ts";
-import { MAX_LOT_DEVICES, identityLine, readIdentities, type NamedDevice } from "../protocol/telemetry/identityTree.ts";
+import {
+  MAX_LOT_DEVICES,
+  SHORT_LIST_COUNT,
+  identityLine,
+  readIdentities,
+  type NamedDevice,
+} from "../protocol/telemetry/identityTree.ts";
 import { identityLeafHash } from "../protocol/telemetry/leaf.ts";
 import { linesOf } from "../protocol/lines.ts";
 import { FILE_LIMITS } from "../protocol/telemetry/publication.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { buildTree, rootOf } from "../protocol/telemetry/tree.ts";
+import { listAttestedSizes } from "../chain/attestedLots.ts";
 import { eventSql } from "../chain/eventFields.ts";
 import type { FileSink } from "./sinks.ts";
-import { openUploads, requireSpace, whole, type UploadOptions } from "./uploads.ts";
+import { openUploads, refuseReserved, requireSpace, whole, type UploadOptions } from "./uploads.ts";
 import type { Db } from "../store/db.ts";
 
 // Accepts identities that an operator uploads. A lot in the registry must have their identity root, and they are stored
@@ -21,8 +28,8 @@ export function openIdentityIntake(options: UploadOptions): FileSink {
   const uploads = openUploads();
 
   const take = async (identityRoot: Hex, maxCount: number, pieces: AsyncIterable<Uint8Array>): Promise<void> => {
-    await requireSpace(options.files.folder, options.minFreeBytes);
-    await files.put("identities", identityRoot, await checkedIdentities(db, identityRoot, maxCount, pieces));
+    const count = (await requireSpace(files.folder, options)) ? await requireReserved(db, identityRoot) : maxCount;
+    await files.put("identities", identityRoot, await checkedIdentities(db, identityRoot, count, pieces));
   };
 
   return {
@@ -70,19 +77,33 @@ async function* checked(
   if (found !== identityRoot) throw new Refusal("Identities_WrongRoot", { identityRoot, found });
 }
 
-/** The number of devices in the largest lot that has or had this root; undefined if there is no such lot. */
-export async function deviceCountOf(db: Db, identityRoot: Hex): Promise<number | undefined> {
+/** The lots that have or had a root. */
+async function listLotsWith(db: Db, identityRoot: Hex): Promise<{ lotId: bigint; gpuCount: number }[]> {
   const registered = eventSql("registry", "LotRegistered", "l");
   const swapped = eventSql("registry", "DevicesSwapped", "s");
-  const { rows } = await db.query<{ count: string | null }>(
-    `select max(${registered.text("lot.gpuCount")}::int8)::text as count from events l
+  const { rows } = await db.query<{ lotId: bigint; gpuCount: number }>(
+    `select ${registered.text("lotId")}::int8 "lotId",
+       least(${registered.text("lot.gpuCount")}::int8, ${MAX_LOT_DEVICES})::int4 "gpuCount" from events l
      where ${registered.is} and (${registered.text("lot.identityRoot")} = $1
        or exists (select 1 from events s where ${swapped.is}
-         and ${swapped.text("lotId")} = ${registered.text("lotId")} and ${swapped.text("identityRoot")} = $1))`,
+         and ${swapped.text("lotId")} = ${registered.text("lotId")} and ${swapped.text("identityRoot")} = $1))
+     order by 2 desc`,
     [identityRoot],
   );
-  const count = rows[0]?.count ?? undefined;
-  return count === undefined ? undefined : Math.min(Number(count), MAX_LOT_DEVICES);
+  return rows;
+}
+
+/** The number of devices in the largest lot that has or had this root; undefined if there is no such lot. */
+export async function deviceCountOf(db: Db, identityRoot: Hex): Promise<number | undefined> {
+  return (await listLotsWith(db, identityRoot))[0]?.gpuCount;
+}
+
+/** Like `deviceCountOf`, among the lots that may use the disk's reserve. Throws `RetryLater` if there is none. */
+export async function requireReserved(db: Db, identityRoot: Hex): Promise<number> {
+  const attested = await listAttestedSizes(db);
+  const lots = await listLotsWith(db, identityRoot);
+  const lot = lots.find(({ lotId, gpuCount }) => gpuCount <= SHORT_LIST_COUNT || attested.has(lotId));
+  return lot?.gpuCount ?? refuseReserved();
 }
 
 async function keysOf(db: Db): Promise<Map<bigint, Hex>> {

@@ -1,3 +1,6 @@
+import { LRUCache } from "lru-cache";
+
+import { RetryLater } from "../base/retryLater.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import {
   NamesHash,
@@ -12,12 +15,13 @@ import {
 import { linesOf } from "../protocol/lines.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { boardLine } from "../protocol/telemetry/boardNames.ts";
+import { SHORT_LIST_COUNT } from "../protocol/telemetry/identityTree.ts";
 import { FILE_LIMITS } from "../protocol/telemetry/publication.ts";
 import type { Domain } from "../protocol/typed.ts";
 import { eventSql } from "../chain/eventFields.ts";
 import { headBlock } from "../chain/events.ts";
 import type { Db } from "../store/db.ts";
-import { deviceCountOf } from "./identityIntake.ts";
+import { deviceCountOf, requireReserved } from "./identityIntake.ts";
 import type { FileSink } from "./sinks.ts";
 import { openUploads, requireSpace, whole, type UploadOptions } from "./uploads.ts";
 
@@ -26,6 +30,8 @@ import { openUploads, requireSpace, whole, type UploadOptions } from "./uploads.
 
 /** The operator signs with the chain's time, which this server may not have reached yet. */
 const SKEW_SEC = 3600n;
+/** Replacing names costs no gas, and the search then indexes their list again. */
+const REPLACED_EVERY_MS = 600_000;
 
 export interface NameIntakeOptions extends UploadOptions {
   /** The domain in which operators sign names. */
@@ -35,6 +41,8 @@ export interface NameIntakeOptions extends UploadOptions {
 export function openNameIntake(options: NameIntakeOptions): FileSink {
   const { db, files, domain } = options;
   const uploads = openUploads();
+  /** The long lists whose names were replaced a short time ago. */
+  const replaced = new LRUCache<Hex, true>({ max: 10_000, ttl: REPLACED_EVERY_MS });
 
   const kept = async (root: Hex): Promise<NamesSignature | undefined> => {
     if ((await files.find("boards", root)) === undefined) return undefined;
@@ -42,16 +50,18 @@ export function openNameIntake(options: NameIntakeOptions): FileSink {
     return undefined;
   };
 
-  /** Passes the file on, and throws at the end if the names are not the signed ones. */
+  /** Passes the file on and counts its boards. Throws at the end if the names are not the signed ones. */
   async function* checked(
     root: Hex,
     signed: NamesSignature,
     lines: AsyncIterable<string>,
+    read: { count: number },
   ): AsyncGenerator<string, void, undefined> {
     const hash = new NamesHash();
     yield signatureLine(signed);
     for await (const board of boardsOfLot(lines, files.open("identities", root))) {
       hash.add(board);
+      read.count++;
       yield boardLine(board);
     }
     requireSame(signed, root, hash.end());
@@ -65,9 +75,9 @@ export function openNameIntake(options: NameIntakeOptions): FileSink {
       demand(await files.has("identities", root), "Names_NoIdentities", { identityRoot: root });
       let outcome: "kept" | "known" = "kept";
       await uploads.run(from, async () => {
-        await requireSpace(options.files.folder, options.minFreeBytes);
+        const count = (await requireSpace(files.folder, options)) ? await requireReserved(db, root) : maxCount;
         const { maxLineBytes, maxBytes } = FILE_LIMITS.boards;
-        const limits = { maxLineBytes, maxBytes: Math.min(maxBytes, (maxCount + 1) * maxLineBytes) };
+        const limits = { maxLineBytes, maxBytes: Math.min(maxBytes, (count + 1) * maxLineBytes) };
         const { signed, rest } = await openNames(linesOf(whole(pieces), limits));
         if (signed === undefined) throw new Refusal("Names_NotSigned", { identityRoot: root });
         requireSigned(domain, signed, operator);
@@ -83,7 +93,16 @@ export function openNameIntake(options: NameIntakeOptions): FileSink {
           signedAt,
           keptSignedAt: before?.signedAt ?? 0n,
         });
-        await files.put("boards", root, checked(root, signed, rest));
+        if (replaced.has(root))
+          throw new RetryLater(
+            "Names_TooOften",
+            "the names of a list of more than 1,024 GPUs can be replaced once in ten minutes; send them again then",
+            true,
+            replaced.getRemainingTTL(root),
+          );
+        const read = { count: 0 };
+        await files.put("boards", root, checked(root, signed, rest, read));
+        if (before !== undefined && read.count > SHORT_LIST_COUNT) replaced.set(root, true);
       });
       return outcome;
     },

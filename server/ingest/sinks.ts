@@ -1,3 +1,5 @@
+import type { Readable } from "node:stream";
+
 import type { BlockRow } from "../chain/events.ts";
 import type { SignedEvidence } from "../audit/nodeEvidence.ts";
 import type { Hex } from "../protocol/bytes.ts";
@@ -42,6 +44,14 @@ export interface FileSink {
   take(identityRoot: Hex, pieces: AsyncIterable<Uint8Array>, from: string): Promise<"kept" | "known" | undefined>;
 }
 
+/** A node's `SignedEvidence` as it is stored. Its stream must be read to its end or destroyed. */
+export interface EvidenceFile {
+  readonly json: Readable;
+  readonly byteCount: number;
+  /** A text that changes when the file is replaced. */
+  readonly stamp: string;
+}
+
 /** Keeps the newest evidence of each node's GPUs, between the nodes' agents and the auditors. */
 export interface EvidenceSink {
   /**
@@ -49,6 +59,8 @@ export interface EvidenceSink {
    */
   take(nodeId: bigint, signed: SignedEvidence): Promise<"kept" | "known" | undefined>;
   find(nodeId: bigint): Promise<SignedEvidence | undefined>;
+  /** Like `find`, without reading the file into memory. */
+  open(nodeId: bigint): Promise<EvidenceFile | undefined>;
   /**
    * The block that new evidence has to be made after; undefined before the first one. With a number: that block, if it
    * is recent.

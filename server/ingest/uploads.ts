@@ -1,6 +1,5 @@
-import { statfs } from "node:fs/promises";
-
 import { Refusal } from "../protocol/refusal.ts";
+import { readDiskRoom } from "../base/disk.ts";
 import { inSlices } from "../base/inSlices.ts";
 import { RetryLater } from "../base/retryLater.ts";
 import type { Db } from "../store/db.ts";
@@ -8,11 +7,16 @@ import type { Files } from "../store/files.ts";
 
 // What holds for all files that operators upload: how many at once, and how much of the disk stays free.
 
-export interface UploadOptions {
-  readonly db: Db;
-  readonly files: Files;
+export interface DiskOptions {
   /** No file is accepted if the disk has less free space than this. */
   readonly minFreeBytes?: number;
+  /** With less free space than this, only the files of attested lots and short lists are accepted. */
+  readonly reservedBytes?: number;
+}
+
+export interface UploadOptions extends DiskOptions {
+  readonly db: Db;
+  readonly files: Files;
 }
 
 /** Limits how many uploads run at once. */
@@ -47,16 +51,26 @@ export function openUploads(): Uploads {
   };
 }
 
-/** Throws `RetryLater` if the disk of a folder is almost full. */
-export async function requireSpace(folder: string, minFreeBytes = MIN_FREE_BYTES): Promise<void> {
-  const { bavail, bsize } = await statfs(folder);
-  if (bavail * bsize < minFreeBytes)
+/** Throws `RetryLater` if the disk of a folder is almost full. Returns whether only its reserve is left. */
+export async function requireSpace(folder: string, options: DiskOptions): Promise<boolean> {
+  const { freeBytes, reservedBytes } = await readDiskRoom(folder);
+  if (freeBytes < (options.minFreeBytes ?? MIN_FREE_BYTES))
     throw new RetryLater(
       "Files_DiskLow",
       "the server's disk is almost full, so it takes no files now; try again later",
       false,
       60_000,
     );
+  return freeBytes < (options.reservedBytes ?? reservedBytes);
+}
+
+export function refuseReserved(): never {
+  throw new RetryLater(
+    "Files_DiskReserved",
+    "the server keeps the rest of its disk, at most 4 GiB, for attested lots and for lists of up to 1,024 GPUs; have the lot attested at level 1, or ask the oracle's operator for more space",
+    false,
+    3_600_000,
+  );
 }
 
 /** Turns an upload that the client broke off into a refusal, so that it is not taken for an error of the disk. */

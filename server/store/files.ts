@@ -154,7 +154,8 @@ function uncompressed(path: string): string {
 
 async function statOf(path: string): Promise<Stats | undefined> {
   try {
-    return await stat(path);
+    // An error for each missing file would double the cost of a search. Earlier versions of Node 24 still throw it.
+    return await stat(path, { throwIfNoEntry: false });
   } catch (error) {
     if (codeOf(error) === "ENOENT") return undefined;
     throw error;

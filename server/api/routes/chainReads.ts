@@ -54,7 +54,7 @@ export function chainReadRoutes(
 
   app.post(
     "/v1/chain/reads",
-    { config: { rateLimit }, schema: { hide: true, querystring: NoQuerySchema } },
+    { config: { rateLimit, place: "never" }, schema: { hide: true, querystring: NoQuerySchema } },
     (request) => {
       const { body } = request;
       if (chainReadsPerMinute === 0)

@@ -62,7 +62,7 @@ function done(reply: FastifyReply, sentence: string): FastifyReply {
 }
 
 export function demoRoutes(app: Api, demo: DemoContext): void {
-  const own = { onRequest: refuseOtherSites, config: { isLive: true } };
+  const own = { onRequest: refuseOtherSites, config: { isLive: true, place: "never" as const } };
   const hidden = { hide: true, querystring: NoQuerySchema };
 
   app.get("/v1/demo", { ...own, schema: { ...hidden, response: { 200: DemoSchema } } }, () => demo.state());
@@ -89,7 +89,7 @@ export function demoRoutes(app: Api, demo: DemoContext): void {
   app.post(
     "/v1/demo/rpc",
     // One preview makes dozens of calls.
-    { ...own, config: { rateLimit: false }, schema: { ...hidden, body: RelayedSchema } },
+    { ...own, config: { ...own.config, rateLimit: false }, schema: { ...hidden, body: RelayedSchema } },
     ({ body }) => {
       if (RELAYED_METHODS.has(body.method)) return demo.relay(body);
       throw new HttpProblem(

@@ -1,3 +1,5 @@
+import type { FastifyReply } from "fastify";
+
 import { NoQuerySchema } from "../../schemas/api.ts";
 import {
   EvidenceBlockQuerySchema,
@@ -9,6 +11,8 @@ import {
 } from "../../audit/nodeEvidence.ts";
 import { parseU64 } from "../../protocol/units.ts";
 import type { EvidenceSink, Sinks } from "../../ingest/sinks.ts";
+import type { Sources } from "../../readmodel/readmodel.ts";
+import { namesTag, tagOf } from "../answering.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { HttpProblem, unknown } from "../problems.ts";
@@ -18,7 +22,7 @@ const LIMITS = { rateLimit: { max: 120, timeWindow: 60_000 } };
 const BODY_LIMIT_BYTES = 2 * MAX_EVIDENCE_CHARS;
 
 /** Takes the evidence of nodes' GPUs from their agents, and gives it to auditors. */
-export function evidenceRoutes(app: Api, sinks: Sinks): void {
+export function evidenceRoutes(app: Api, sinks: Sinks & Pick<Sources, "head">): void {
   const sink = (): EvidenceSink => {
     if (sinks.evidence !== undefined) return sinks.evidence;
     throw new HttpProblem(404, "Route_Unknown", "this server stores no evidence; ask an oracle");
@@ -59,10 +63,19 @@ export function evidenceRoutes(app: Api, sinks: Sinks): void {
         response: answers({ 200: SignedEvidenceSchema }, 404),
       },
     },
-    async ({ params: { nodeId } }) => {
-      const found = await sink().find(parseU64(nodeId, "nodeId"));
-      if (found === undefined) throw unknown("Evidence", { nodeId });
-      return found;
+    // Any node can store 4 MiB, so the file is streamed. It is the JSON of the answer already.
+    async ({ params: { nodeId }, headers }, reply) => {
+      const head = await sinks.head();
+      const file = await sink().open(parseU64(nodeId, "nodeId"));
+      if (file === undefined) throw unknown("Evidence", { nodeId });
+      const etag = tagOf(file.stamp);
+      reply.headers({ etag, "cache-control": "no-cache", ...(head && { "x-block-number": String(head.number) }) });
+      if (namesTag(headers["if-none-match"], etag)) {
+        file.json.destroy();
+        return await (reply as FastifyReply).code(304).send();
+      }
+      reply.type("application/json; charset=utf-8").header("content-length", file.byteCount);
+      return await (reply as FastifyReply).send(file.json);
     },
   );
 

@@ -1,4 +1,5 @@
 import { Readable } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
 
 import { HandedSchema, IdentityParamsSchema, NoQuerySchema } from "../../schemas/api.ts";
 import type { Hex } from "../../protocol/bytes.ts";
@@ -6,13 +7,22 @@ import { clientOf, type Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { HttpProblem, unknown } from "../problems.ts";
 import type { FileSink, Sinks } from "../../ingest/sinks.ts";
+import type { Sources } from "../../readmodel/readmodel.ts";
 
 const LINES_TYPE = "application/x-ndjson";
 const HASH = /^0x[0-9a-f]{64}$/;
 const LIMITS = { rateLimit: { max: 120, timeWindow: 60_000 } };
+/** An upload waits so long for its index, so that its sender can search it at once. */
+const INDEX_WAIT_MS = 10_000;
 
 /** Accepts the identities of registered lots, and all names of their boards. */
-export async function identityRoutes(app: Api, sinks: Sinks): Promise<void> {
+export async function identityRoutes(app: Api, sinks: Sinks & Pick<Sources, "indexer">): Promise<void> {
+  const index = async (handed: Awaited<ReturnType<typeof taken>>) => {
+    const indexed = sinks.indexer?.add(handed.identityRoot as Hex).catch(() => undefined); // a search reports the error
+    await Promise.race([indexed, sleep(INDEX_WAIT_MS, undefined, { ref: false })]);
+    return handed;
+  };
+
   await app.register((scope: Api, _options, done) => {
     scope.removeAllContentTypeParsers();
     scope.addContentTypeParser(LINES_TYPE, (_request, payload, parsed) => parsed(null, payload));
@@ -27,7 +37,10 @@ export async function identityRoutes(app: Api, sinks: Sinks): Promise<void> {
       response: answers({ 200: HandedSchema }, 404, 413, 415, 422),
     });
     // The body is a stream; `taken` checks the root.
-    const unchecked = { config: { ...LIMITS, isStreamed: true }, validatorCompiler: () => () => true };
+    const unchecked = {
+      config: { ...LIMITS, isStreamed: true, place: "never" as const },
+      validatorCompiler: () => () => true,
+    };
 
     scope.put(
       "/v1/files/identities/:identityRoot",
@@ -39,7 +52,7 @@ export async function identityRoutes(app: Api, sinks: Sinks): Promise<void> {
           "one device per line",
         ),
       },
-      ({ params, body, ip }) => taken(sinks.identities, params.identityRoot, body, clientOf({ ip })),
+      ({ params, body, ip }) => taken(sinks.identities, params.identityRoot, body, clientOf({ ip })).then(index),
     );
 
     scope.put(
@@ -52,7 +65,7 @@ export async function identityRoutes(app: Api, sinks: Sinks): Promise<void> {
           "the operator's signature, then one board per line",
         ),
       },
-      ({ params, body, ip }) => taken(sinks.names, params.identityRoot, body, clientOf({ ip })),
+      ({ params, body, ip }) => taken(sinks.names, params.identityRoot, body, clientOf({ ip })).then(index),
     );
     done();
   });

@@ -32,7 +32,7 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
   app.get(
     "/v1/sealing",
     {
-      config: { rateLimit },
+      config: { rateLimit, place: "never" },
       schema: {
         operationId: "getSealing",
         summary: "Says whether this oracle and its contracts take sealed readings",
@@ -64,7 +64,7 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
     scope.post(
       "/v1/readings",
       {
-        config: { rateLimit },
+        config: { rateLimit, place: "never" },
         bodyLimit: config.bodyLimitBytes,
         validatorCompiler: () => () => true, // the intake checks the bytes
         schema: {
@@ -101,7 +101,7 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
     scope.post(
       "/v1/readings/batch",
       {
-        config: { rateLimit },
+        config: { rateLimit, place: "never" },
         bodyLimit: config.batchLimitBytes,
         validatorCompiler: () => () => true, // the intake checks the bytes
         schema: {

@@ -54,6 +54,8 @@ export interface NamedDevice {
 
 /** The most devices that are read from a lot's published identities. */
 export const MAX_LOT_DEVICES = 1 << 20;
+/** A list of up to so many devices costs a server so little that it takes and searches anybody's at once. */
+export const SHORT_LIST_COUNT = 1_024;
 
 /** One device's line in the published identities: JSON, with the name in its canonical spelling. */
 export function identityLine({ name, nodeId }: NamedDevice): string {

@@ -5,7 +5,8 @@ import { type EventArgs, type EventName, type NamedEvent, eventSql } from "../..
 import type { View } from "../../chain/events.ts";
 import type { Board } from "../../protocol/telemetry/boardNames.ts";
 import type { ClaimedPlace, FoundBoards, FoundPlace, RootRow } from "./boardSearch.ts";
-import { lotAt } from "./lots.ts";
+import { listAttestedSizes } from "../../chain/attestedLots.ts";
+import { lotsWith } from "./lots.ts";
 
 // The lots in which a board is or was registered. The identity roots come from events, and boardSearch.ts finds the
 // board in the published files behind them.
@@ -24,7 +25,8 @@ export async function rootsOf({ db }: View): Promise<RootRow[]> {
      window own as (partition by ${changed.text("lotId")} order by e.block, e.log_index)
      order by e.block, e.log_index`,
   );
-  return rows.filter(({ isEnd }) => !isEnd);
+  const sizes = await listAttestedSizes(db);
+  return rows.filter(({ isEnd }) => !isEnd).map((row) => ({ ...row, attestedCount: sizes.get(row.lotId) ?? 0 }));
 }
 
 const LIEN_EVENTS = {
@@ -40,8 +42,7 @@ const LIEN_EVENTS = {
 export async function searchOf(view: View, anchor: Hex, found: FoundBoards): Promise<IdentitySearch> {
   const all: readonly FoundPlace[] = [...found.places, ...found.claims];
   const lotIds = [...new Set(all.map(({ lotId }) => lotId))];
-  const lots = new Map<bigint, Awaited<ReturnType<typeof lotAt>>>();
-  for (const lotId of lotIds) lots.set(lotId, await lotAt(view, lotId));
+  const lots = new Map((await lotsWith(view, lotIds.map(String))).map((lot) => [BigInt(lot.lotId), lot]));
   const keys = await keysOf(view, all);
   const placeOf = ({ lotId, deviceIndex, board, identityRoot, fromAt, untilAt, isRetired }: FoundPlace) => {
     const lot = lots.get(lotId);

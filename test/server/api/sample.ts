@@ -440,6 +440,11 @@ export function intakeOf(said: ReadingReceipt["outcome"] | Refusal): ReadingSink
 export const sampleEvidence: EvidenceSink = {
   take: (nodeId) => Promise.resolve(nodeId === 1n ? "kept" : undefined),
   find: (nodeId) => Promise.resolve(nodeId === 1n ? { text: "{}", signature: `0x${"01".repeat(64)}` } : undefined),
+  async open(nodeId) {
+    const found = await sampleEvidence.find(nodeId);
+    const bytes = Buffer.from(JSON.stringify(found ?? null));
+    return found && { json: Readable.from([bytes]), byteCount: bytes.length, stamp: "" };
+  },
   block: () => Promise.resolve({ number: 1n, hash: HASH, time: 1_764_000_000n }),
 };
 

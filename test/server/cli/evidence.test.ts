@@ -283,6 +283,25 @@ describe("evidence that agents collect", function () {
       expect(await small.find(second[0])).to.equal(undefined);
     });
 
+    it("goes into the disk's reserve only for as many nodes as the site has attested GPUs", async () => {
+      const registry = stage.contracts.registry.connect(stage.world.cast.operator.connect(stage.provider));
+      const { siteId } = await registry.lot(LOT_ID);
+      const { key, x, y } = nodeKeyOf("spare", "a");
+      const nodeId = await registry.registerNodes.staticCall(siteId, [{ x, y }]);
+      await send(registry.registerNodes(siteId, [{ x, y }]));
+      await stage.head();
+      const honest = (await sink.find(1n))!;
+      const text = evidenceText({ ...parseNodeEvidence(honest.text), nodeId });
+      const spare = { text, signature: signReading(key, evidenceHash(stage.domain, text)) };
+      const place = { db: stage.store.db, domain: stage.domain, minFreeBytes: 0, folder: join(folder.path, "low") };
+      const low = await openEvidenceIntake({ ...place, reservedBytes: 2 ** 60 });
+      expect(await low.take(nodeId, spare).catch(codeOf)).to.equal("Files_DiskReserved");
+      expect(await low.take(1n, honest)).to.equal("kept");
+      // Above the reserve, the hosts of a lot that still waits for its auditor have all the room.
+      expect(await (await openEvidenceIntake({ ...place, reservedBytes: 0 })).take(nodeId, spare)).to.equal("kept");
+      expect(await low.find(nodeId)).to.deep.equal(spare);
+    });
+
     it("is refused by the auditor if it is of another node's GPUs, or names another block than the chain has", async () => {
       const { number, hash } = (await sink.block())!;
       const place = { nodeId: 1n, lotId: LOT_ID, blockNumber: number, blockHash: hash };

@@ -75,7 +75,7 @@ describe("PUT /v1/files/identities/{identityRoot}", () => {
     rmSync(join(folder, "files"), { recursive: true, force: true });
   });
 
-  const serve = async (options: { minFreeBytes?: number } = {}) => {
+  const serve = async (options: { minFreeBytes?: number; reservedBytes?: number } = {}) => {
     const identities = openIdentityIntake({ db: store.db, files, minFreeBytes: 0, ...options });
     const config = testConfig({ requestTimeoutMs: "30000" });
     app = await buildApp({ config, sources: sampleSources({ identities }) });
@@ -159,6 +159,20 @@ describe("PUT /v1/files/identities/{identityRoot}", () => {
     for (const { outcome } of slow) expect(await outcome()).to.equal("Identities_CutOff");
     expect(kept()).to.deep.equal([]);
     expect(await sink.take(root, pieces(), "a")).to.equal("kept");
+  });
+
+  it("keeps the disk's reserve for short lists and attested lots, and removes nothing for them", async () => {
+    expect(await put(swappedRoot, identitiesFile(swapped))).to.equal("200 kept");
+    await app.close();
+    await serve({ reservedBytes: 2 ** 60 });
+    expect(await put(largeRoot, identitiesFile(large))).to.equal("503 Files_DiskReserved");
+    expect(await put(root, identitiesFile(first))).to.equal("200 kept");
+    const place = { block: 0n, logIndex: 1, txHash: keccakText("attested"), contract: "registry" };
+    await insertEvents(store.db, [
+      { ...place, address: `0x${"11".repeat(20)}`, name: "Attested", args: { lotId: "3" } },
+    ]);
+    expect(await put(largeRoot, identitiesFile(large))).to.equal("200 kept");
+    expect(kept()).to.have.length(3);
   });
 
   it("leaves the disk its last bytes, and answers 404 where no files are kept", async () => {

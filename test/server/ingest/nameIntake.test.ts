@@ -37,6 +37,7 @@ describe("PUT /v1/files/boards/{identityRoot}", () => {
   const [operator, stranger, buyer] = [Wallet.createRandom(), Wallet.createRandom(), Wallet.createRandom()];
   const domain = namesDomain(31_337, `0x${"11".repeat(20)}`);
   const [root, soldRoot, unknownRoot] = ["own", "sold", "nobody's"].map(keccakText) as [Hex, Hex, Hex];
+  const longRoot = keccakText("long");
   const boards: Board[] = [1, 2].map((last) => ({
     name: `165492300010${last}`,
     nodeId: 1n,
@@ -53,6 +54,10 @@ describe("PUT /v1/files/boards/{identityRoot}", () => {
       ["LotRegistered", { lotId: "2", siteId: "2", operator: stranger.address, lot: lot(root) }],
       ["LotRegistered", { lotId: "3", siteId: "1", operator: operator.address, lot: lot(soldRoot) }],
       ["LotPassed", { lotId: "3", operator: buyer.address, seller: operator.address }],
+      [
+        "LotRegistered",
+        { lotId: "4", siteId: "1", operator: stranger.address, lot: { ...lot(longRoot), gpuCount: "1025" } },
+      ],
     ];
     for (const [index, [name, args]] of told.entries()) {
       const place = { block: BigInt(index), logIndex: 0, txHash: keccakText(String(index)), contract: "registry" };
@@ -103,6 +108,29 @@ describe("PUT /v1/files/boards/{identityRoot}", () => {
     expect(await put(root, await signed(operator, more, { signedAt: HEAD_AT + 1n }))).to.equal("200 kept");
     expect(await put(root, await signed(operator)), "the earlier names again").to.equal("422 Names_Older");
     expect((await parseNames(domain, root, files.open("boards", root))).boards).to.deep.equal(more);
+  });
+
+  describe("of a long list", () => {
+    const long = Array.from({ length: 1_025 }, (_, place): Board => ({ name: `SERIAL-${place}`, nodeId: 1n }));
+    const rename = (list: Board[], digit: number) => list.with(0, { ...list[0]!, ueid: String(digit).repeat(48) });
+    const putLong = async (digit: number) =>
+      await put(longRoot, await signed(stranger, rename(long, digit), { identityRoot: longRoot }));
+    beforeEach(() => files.put("identities", longRoot, identityLines(long)));
+
+    it("are replaced once in ten minutes, and those of a short list at any time", async () => {
+      const outcomes = [await putLong(1), await putLong(2), await putLong(3), await putLong(2)];
+      expect(outcomes).to.deep.equal(["200 kept", "200 kept", "429 Names_TooOften", "200 known"]);
+      for (const digit of [1, 2, 3])
+        expect(await put(root, await signed(operator, rename(boards, digit)))).to.equal("200 kept");
+    });
+
+    it("do not go into the disk's reserve while the lot is not attested", async () => {
+      await app.close();
+      const names = openNameIntake({ db: store.db, files, minFreeBytes: 0, reservedBytes: 2 ** 60, domain });
+      app = await buildApp({ config: testConfig({}), sources: sampleSources({ names }) });
+      expect(await putLong(1)).to.equal("503 Files_DiskReserved");
+      expect(await put(root, await signed(operator))).to.equal("200 kept");
+    });
   });
 
   it("takes them from nobody else: not from a lot with the same root, nor from a former operator", async () => {

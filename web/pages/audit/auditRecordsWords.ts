@@ -32,7 +32,7 @@ export const recordsWords = withLabels({
     gone: "No longer registered",
     goneHint: "This GPU was registered in the past. See below.",
     unsearched: (count: string) =>
-      `${counted(count, "lot")} could not be searched, because ${plural(count, "its list is", "their lists are")} not published here.`,
+      `${counted(count, "lot")} could not be searched, because ${plural(count, "its list is", "their lists are")} not published here, or not indexed yet.`,
     unnamed: (count: string) =>
       `In ${counted(count, "lot")}, GPUs can be found only by the name that they are registered under. Their other names are not published here.`,
     places: "Registrations",
@@ -128,7 +128,8 @@ export const recordsWords = withLabels({
       "別の名前、または検索できなかったロットに登録されている可能性があります。ほかの名前でも検索してください。",
     gone: "現在は登録されていません",
     goneHint: "過去に登録されていました。以下を確認してください。",
-    unsearched: (count: string) => `${count}個のロットは、一覧がここに公開されていないため検索できませんでした。`,
+    unsearched: (count: string) =>
+      `${count}個のロットは、一覧がここに公開されていないか、索引を作成中のため検索できませんでした。`,
     unnamed: (count: string) =>
       `${count}個のロットでは、登録時の名前でしかGPUを検索できません。ほかの名前がここに公開されていないためです。`,
     places: "登録の履歴",
