@@ -1,5 +1,5 @@
 import { Type, type Static } from "typebox";
-import { Address, U64, UnixTime, orNull, strict } from "../protocol/schemaTypes.ts";
+import { Address, Flag, PageLimit, U64, UnixTime, orNull, queryChoice, strict } from "../protocol/schemaTypes.ts";
 
 // A sponsor's application for a facility: its deal file, and the accounts that the file does not name.
 
@@ -53,8 +53,20 @@ export const ApplicationSchema = Type.Object(
   },
   strict,
 );
+export const ApplicationsQuerySchema = Type.Object(
+  {
+    limit: PageLimit,
+    before: Type.Optional(U64),
+    state: Type.Optional(queryChoice(["Open", "Closed", "Created"])),
+    lotId: Type.Optional(U64),
+    sponsorHasFacility: Type.Optional(Flag),
+    isReversed: Type.Optional(Flag),
+  },
+  strict,
+);
 export const ApplicationParamsSchema = Type.Object({ applicationId: U64 }, strict);
 
 export type NewApplication = Static<typeof NewApplicationSchema>;
 export type ApplicationHead = Static<typeof ApplicationHeadSchema>;
 export type Application = Static<typeof ApplicationSchema>;
+export type ApplicationsQuery = Partial<Static<typeof ApplicationsQuerySchema>>;

@@ -1,11 +1,11 @@
 import type { FastifyRequest } from "fastify";
-import { EventsQuerySchema } from "../../schemas/access.ts";
 import { NoQuerySchema, pageOf as pageSchemaOf } from "../../schemas/api.ts";
 import {
   ApplicationHeadSchema,
   ApplicationLotsSchema,
   ApplicationParamsSchema,
   ApplicationSchema,
+  ApplicationsQuerySchema,
   ClosingSchema,
   NewApplicationSchema,
 } from "../../schemas/applications.ts";
@@ -43,7 +43,9 @@ export function applicationRoutes(app: Api, sources: Sources): void {
         operationId: "listApplications",
         summary: "Applications of the signed-in sponsor or operator, newest first; the offices and auditors see all",
         tags: ["facilities"],
-        querystring: EventsQuerySchema,
+        description:
+          "`state` is `Created` once the facility exists. `lotId` is a lot that the operator has named. With `isReversed=true` the oldest come first, and `before` still takes the last page's `next`.",
+        querystring: ApplicationsQuerySchema,
         response: answers({ 200: pageSchemaOf(ApplicationHeadSchema) }, 401),
       },
     },
@@ -52,7 +54,7 @@ export function applicationRoutes(app: Api, sources: Sources): void {
       const party = maySee(viewer, { roles: OFFICES }) ? undefined : viewer.address;
       return pageOf(
         request.query.limit,
-        (limit) => sources.applications({ limit, ...beforeOf(request.query) }, party),
+        (limit) => sources.applications({ limit, ...beforeOf(request.query) }, party, request.query),
         ({ applicationId }) => applicationId,
       );
     },

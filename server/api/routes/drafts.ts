@@ -15,7 +15,11 @@ import { answers } from "../openapi.ts";
 import { unknown } from "../problems.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
 import { demandViewer, maySee } from "../viewer.ts";
-import { addressOf, givenNumber, numberOf, pageOf } from "./parameters.ts";
+import { addressOf, flagOf, givenNumber, numberOf, pageOf } from "./parameters.ts";
+
+/** A page of one state reads the drafts in rounds of this size. */
+const ROUND_SIZE = 201;
+const MAX_ROUND_COUNT = 5;
 
 /**
  * Lease drafts: an operator drafts a lease before it is on-chain, and the lessee signs it. Only they and auditors see
@@ -35,6 +39,8 @@ export function draftRoutes(app: Api, sources: Sources): void {
       schema: {
         operationId: "listLeaseDrafts",
         summary: "Lease drafts of the signed-in account, newest first; auditors see all drafts",
+        description:
+          "Anybody can address drafts to an account. `isCounted=true` leaves out those of others that are neither signed nor opened, unless their lot was ever attested. With `state`, a page may have fewer entries than its limit: follow `next`.",
         tags: ["leases"],
         querystring: DraftsQuerySchema,
         response: answers({ 200: pageSchemaOf(LeaseDraftSchema) }, 401),
@@ -44,7 +50,12 @@ export function draftRoutes(app: Api, sources: Sources): void {
       const { query } = request;
       const viewer = demandViewer(request);
       const party = maySee(viewer, {}) ? undefined : viewer.address; // auditors see all
-      const filter = { party, state: query.state, lotId: givenNumber(query.lotId, "lotId") };
+      const { state } = query;
+      const filter = { party, state, lotId: givenNumber(query.lotId, "lotId"), isCounted: flagOf(query.isCounted) };
+      if (state !== undefined)
+        return searchPage(Number(query.limit), state, (limit, before = query.before) =>
+          sources.drafts({ limit, before: before as Hex | undefined }, filter),
+        );
       return pageOf(
         query.limit,
         (limit) => sources.drafts({ limit, before: query.before as Hex | undefined }, filter),
@@ -142,6 +153,24 @@ export function draftRoutes(app: Api, sources: Sources): void {
       return known(await sources.withdrawDraft(draftId as Hex), draftId);
     },
   );
+}
+
+/** One page of the drafts of a state. If the search ends first, `next` says where it goes on. */
+async function searchPage(
+  limit: number,
+  state: LeaseDraft["state"],
+  read: (limit: number, before?: string) => Promise<LeaseDraft[]>,
+): Promise<{ items: LeaseDraft[]; next: string | null }> {
+  const items: LeaseDraft[] = [];
+  let before: string | undefined;
+  for (let round = 0; round < MAX_ROUND_COUNT; round++) {
+    const drafts = await read(ROUND_SIZE, before);
+    items.push(...drafts.filter((draft) => draft.state === state));
+    if (items.length > limit) return { items: items.slice(0, limit), next: items[limit - 1]!.draftId };
+    if (drafts.length < ROUND_SIZE) return { items, next: null };
+    before = drafts.at(-1)!.draftId;
+  }
+  return { items, next: before! };
 }
 
 /** The terms with the checksum in every address. Refuses an address that has a wrong checksum. */

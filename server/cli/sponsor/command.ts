@@ -4,6 +4,7 @@ import { Command } from "commander";
 
 import type { Plan } from "../../actions/action.ts";
 import { drawOnLot, START_ACTIONS } from "../../actions/operator/financing.ts";
+import { listApplications } from "../../actions/openLists.ts";
 import { planClosing, planDrafting, planSubmission } from "../../actions/sponsor/applying.ts";
 import { planApproval } from "../../actions/sponsor/approval.ts";
 import { dossierOf, type Dossier } from "../../actions/sponsor/dossier.ts";
@@ -15,7 +16,6 @@ import { readJsonFile } from "../../base/jsonFile.ts";
 import { defaultPayeesOf, payeesOf } from "../../model/deal/budget.ts";
 import { isReadOtherwise, rulesOf } from "../../model/deal/application.ts";
 import { withDocuments } from "../../model/deal/documents.ts";
-import type { ApplicationHead } from "../../schemas/applications.ts";
 import { apiOption } from "../apiOption.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
 import { readDealWithNotes } from "../deploy/facilityDeal.ts";
@@ -156,8 +156,20 @@ async function submission(context: KeyContext, flags: Flags): Promise<Plan> {
   );
 }
 
+/** Anybody can submit applications. */
+const MAX_LISTED_COUNT = 10_000;
+
 async function list({ api }: KeyContext): Promise<VerbResult> {
-  const applications = await api!.list<ApplicationHead>("v1/applications", "before");
+  const newest = await listApplications(api!, {}, MAX_LISTED_COUNT + 1);
+  const applications = newest.slice(0, MAX_LISTED_COUNT);
+  if (newest.length > MAX_LISTED_COUNT) {
+    const lastId = BigInt(applications.at(-1)!.applicationId);
+    const known = await listApplications(api!, { sponsorHasFacility: "true" });
+    applications.push(...known.filter(({ applicationId }) => BigInt(applicationId) < lastId));
+    process.stderr.write(
+      `Note: Beyond the newest ${MAX_LISTED_COUNT} applications, only those of sponsors with a facility are listed. GET /v1/applications has all.\n`,
+    );
+  }
   const rows = applications.map((one) => [
     one.applicationId,
     one.title,

@@ -4,6 +4,7 @@ import {
   Amount,
   COUNT,
   CountryCode,
+  Flag,
   Hash,
   PageLimit,
   Signature,
@@ -104,6 +105,7 @@ export const DraftsQuerySchema = Type.Object(
     before: Type.Optional(Hash),
     state: Type.Optional(queryChoice(DRAFT_STATES)),
     lotId: Type.Optional(U64),
+    isCounted: Type.Optional(Flag),
   },
   strict,
 );

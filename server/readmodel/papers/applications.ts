@@ -3,7 +3,13 @@ import { AbiCoder } from "ethers";
 import { eventSql } from "../../chain/eventFields.ts";
 import { checkApplication, dealIn, rulesOf } from "../../model/deal/application.ts";
 import { symbolOf } from "../../model/dealFile.ts";
-import { DEAL_RULES, type Application, type ApplicationHead, type NewApplication } from "../../schemas/applications.ts";
+import {
+  DEAL_RULES,
+  type Application,
+  type ApplicationHead,
+  type ApplicationsQuery,
+  type NewApplication,
+} from "../../schemas/applications.ts";
 import { demandPlainText } from "../../wording/papers/plainText.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { operationsBefore } from "../access/access.ts";
@@ -24,6 +30,13 @@ const FACILITY = `(select ${created.text("facility")} from events e
 const HEAD = `a.application_id::text "applicationId", a.title, a.sponsor, a.operator,
   a.submitted_at::text "submittedAt", a.lot_ids "lotIds", a.closing, ${FACILITY} facility`;
 const IS_OPEN = `a.closing is null and ${FACILITY} is null`;
+
+const SPONSORS = `select ${created.text("settings.sponsor")} from events e where ${created.is}`;
+const HAS_STATE = {
+  Open: IS_OPEN,
+  Closed: `a.closing is not null and ${FACILITY} is null`,
+  Created: `a.sponsor in (${SPONSORS}) and ${FACILITY} is not null`,
+};
 
 /** Sponsors' applications. The deal and its parties never change: another deal is another application. */
 export function applicationSources({ store, deployment }: Pick<FactsOptions, "store" | "deployment">) {
@@ -65,12 +78,19 @@ export function applicationSources({ store, deployment }: Pick<FactsOptions, "st
     application,
 
     /** The newest first; with a party, only those that it sponsors or operates. */
-    async applications({ limit, before }: PageBefore<bigint>, party: string | undefined): Promise<ApplicationHead[]> {
+    async applications(
+      { limit, before }: PageBefore<bigint>,
+      party: string | undefined,
+      { state, lotId, sponsorHasFacility, isReversed }: ApplicationsQuery = {},
+    ): Promise<ApplicationHead[]> {
+      const [beyond, order] = isReversed === "true" ? [">", "asc"] : ["<", "desc"];
       const { rows } = await store.db.query<ApplicationHead>(
         `select ${HEAD} from applications a
-         where ($1::int8 is null or a.application_id < $1) and ($2::text is null or $2 in (a.sponsor, a.operator))
-         order by a.application_id desc limit $3`,
-        [before ?? null, party ?? null, limit],
+         where ($1::int8 is null or a.application_id ${beyond} $1) and ($2::text is null or $2 in (a.sponsor, a.operator))
+           and ($4::text is null or a.lot_ids ? $4) and ($5::bool is null or (a.sponsor in (${SPONSORS})) = $5)
+           and ${state === undefined ? "true" : HAS_STATE[state]}
+         order by a.application_id ${order} limit $3`,
+        [before ?? null, party ?? null, limit, lotId ?? null, sponsorHasFacility ?? null],
       );
       return rows;
     },

@@ -1,7 +1,7 @@
-import { List, Stack, Text } from "@mantine/core";
+import { Button, List, Stack, Text } from "@mantine/core";
 import { commitmentSummary, paymentLines } from "../../../server/actions/lessee/commitment.ts";
 import type { LeaseDraft } from "../../../server/protocol/leasing/drafts.ts";
-import { useApiQuery, useWholeList } from "../../api/api.tsx";
+import { useApiQuery } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
@@ -9,17 +9,31 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { useSentence } from "../../signs.tsx";
 import { Commitment } from "../../parts/leases/Commitment.tsx";
 import { DraftActs } from "../../parts/leases/DraftsPart.tsx";
+import { useDrafts } from "../../parts/leases/useDrafts.ts";
 import { useMoneyOf } from "../../parts/fleet/money.ts";
+import { partsWords } from "../../words/parts.ts";
 import { lesseeWords } from "./lesseeWords.ts";
 
 /** The drafts that wait for the signed-in account's signature, or for their opening. */
 export function Offers({ account }: { account: string }) {
-  const drafts = useWholeList("/v1/lease-drafts", "before", {});
+  const drafts = useDrafts();
+  const { more } = useWords(partsWords);
   const isOffer = ({ terms, state }: LeaseDraft) =>
     terms.lessee === account && (state === "Drafted" || state === "Signed");
   return (
     <Answered of={drafts} isEmpty={() => false}>
-      {(list) => list.filter(isOffer).map((one) => <Offer key={one.draftId} draft={one} />)}
+      {(list) => (
+        <>
+          {list.filter(isOffer).map((one) => (
+            <Offer key={one.draftId} draft={one} />
+          ))}
+          {drafts.hasMore && (
+            <Button variant="default" size="xs" loading={drafts.isLoadingMore} onClick={drafts.more}>
+              {more}
+            </Button>
+          )}
+        </>
+      )}
     </Answered>
   );
 }

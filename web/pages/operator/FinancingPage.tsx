@@ -32,7 +32,8 @@ export default function FinancingPage() {
   const [search] = useSearchParams();
   const asked = useAskedLot(search.get("lot"));
   const facilities = useWholeList("/v1/facilities", "after", { query: { limit: 200 } });
-  const applications = useWholeList("/v1/applications", "before", useOwnViewer() ? {} : null).data ?? [];
+  const applications =
+    useWholeList("/v1/applications", "before", useOwnViewer() ? { query: { state: "Created" } } : null).data ?? [];
   const loans = applications.filter((one) => isOwn(one.sponsor) && isOwnLoan(one)).map(({ facility }) => facility);
   const sponsored = facilities.data?.filter(({ sponsor, address }) => isOwn(sponsor) && !loans.includes(address)) ?? [];
   const taken = useQueries({

@@ -34,7 +34,11 @@ export default function LeasesPage() {
   const own = useOwnLots();
   const free = own.data?.filter(({ leaseId, isRetired }) => leaseId === null && !isRetired) ?? [];
   const leaseId = search.get("lease") ?? undefined;
-  const drafts = useWholeList("/v1/lease-drafts", "before", useOwnViewer() ? {} : null).data;
+  const drafts = useWholeList(
+    "/v1/lease-drafts",
+    "before",
+    useOwnViewer() ? { query: { isCounted: "true" } } : null,
+  ).data;
   const isFirst = free.length > 0 && drafts?.length === 0 && own.data!.every((lot) => lot.leaseId === null);
   const unfinanced = own.data?.find((lot) => lot.leaseId !== null && lot.lienHolder === null);
   const askedLot = free.find(({ lotId }) => lotId === search.get("lot"));

@@ -11,7 +11,7 @@ import type { LeaseDraft } from "../../../server/protocol/leasing/drafts.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { useAttempt } from "../../action/useAttempt.ts";
-import { sendApiRequest, useWholeList } from "../../api/api.tsx";
+import { sendApiRequest } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -24,6 +24,7 @@ import { Mark } from "../fleet/Mark.tsx";
 import { useMoneyOf } from "../fleet/money.ts";
 import { RentText } from "./RentText.tsx";
 import { TermsList } from "./TermsList.tsx";
+import { useDrafts } from "./useDrafts.ts";
 
 /** A signature arrives without a block. */
 const LOOK_MS = 5_000;
@@ -41,7 +42,7 @@ interface DraftsPartProps {
 export function DraftsPart({ account }: DraftsPartProps) {
   const moneyOf = useMoneyOf();
   const words = useWords(leasesWords);
-  const all = useWholeList("/v1/lease-drafts", "before", {});
+  const all = useDrafts();
   // A lessee can still void its signature of a withdrawn draft.
   const isLive = ({ state, signedAt, terms }: LeaseDraft) =>
     state === "Withdrawn"
@@ -53,7 +54,7 @@ export function DraftsPart({ account }: DraftsPartProps) {
     const timer = isAwaited ? setInterval(retry, LOOK_MS) : undefined;
     return () => clearInterval(timer);
   }, [isAwaited, retry]);
-  if (drafts.data?.length === 0) return null;
+  if (drafts.data?.length === 0 && !all.hasMore) return null;
   return (
     <Section title={words.draftsTitle} lead={words.draftsLead}>
       <Answered of={drafts}>
@@ -62,6 +63,7 @@ export function DraftsPart({ account }: DraftsPartProps) {
             caption={words.draftsTitle}
             rows={list}
             rowKey={({ draftId }) => draftId}
+            more={all}
             columns={[
               { title: words.lot, cell: ({ terms }) => terms.lotId },
               { title: words.lessee, cell: ({ terms }) => <AddressText value={terms.lessee} /> },

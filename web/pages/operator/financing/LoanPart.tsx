@@ -2,6 +2,7 @@ import { Alert, Button, Group, List, SimpleGrid, Stack, Text, TextInput } from "
 import { useDebouncedValue } from "@mantine/hooks";
 import { useState } from "react";
 import { Link } from "wouter";
+import { listApplications } from "../../../../server/actions/openLists.ts";
 import type { Text as Texts } from "../../../../server/actions/figures.ts";
 import { formatterOf } from "../../../../server/actions/operator/amounts.ts";
 import { readFields } from "../../../../server/actions/fields.ts";
@@ -16,7 +17,6 @@ import {
   planApply,
 } from "../../../../server/actions/operator/loanSteps.ts";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
-import type { ApplicationHead } from "../../../../server/schemas/applications.ts";
 import { Refusal } from "../../../../server/protocol/refusal.ts";
 import { LOAN_COLUMNS, LOAN_WORDS } from "../../../../server/wording/loanWords.ts";
 import { badValue } from "../../../../server/wording/typed.ts";
@@ -67,8 +67,7 @@ function Standing({ lot: { lotId, leaseId } }: { lot: LotDetail }) {
     async (context) => {
       const openId = await openApplicationOf(context, BigInt(lotId));
       const isFree = BigInt(await context.contracts.registry.lienHolder(lotId)) === 0n;
-      const past = openId === null ? await context.api!.list<ApplicationHead>("v1/applications", "before") : [];
-      const last = past.find(({ lotIds }) => lotIds.includes(lotId));
+      const [last] = openId === null ? await listApplications(context.api!, { lotId }) : [];
       return { openId, isFree, last, applied: openId === null ? undefined : await appliedLoanOf(context, openId) };
     },
     AGAIN_MS,

@@ -49,7 +49,11 @@ export default function ServicingPage() {
 /** The credit report needs the deal file, which only an application keeps. Without one, the visitor brings the file. */
 function CreditReport({ address }: { address: string }) {
   const words = useWords(sponsorWords);
-  const applications = useWholeList("/v1/applications", "before", useOwnViewer() ? {} : null).data;
+  const applications = useWholeList(
+    "/v1/applications",
+    "before",
+    useOwnViewer() ? { query: { state: "Created" } } : null,
+  ).data;
   const { applicationId } = applications?.find(({ facility }) => facility === address) ?? {};
   const applied = useApiQuery("/v1/applications/:applicationId", applicationId ? { params: { applicationId } } : null);
   const [loaded, setLoaded] = useState<string>();
