@@ -21,6 +21,7 @@ const MEASURES: Record<Group, () => Promise<Row[]>> = {
   record: async () => (await import("./bench/record.ts")).recordRows(log),
   month: async () => (await import("./bench/fullSize.ts")).monthRows(log, lots),
   years: async () => (await import("./bench/fullSize.ts")).yearsRows(log, lots),
+  search: async () => (await import("./bench/search.ts")).searchRows(log),
 };
 
 const rows: Row[] = [];

@@ -17,12 +17,13 @@ export const GROUPS = [
   "record",
   "month",
   "years",
+  "search",
 ] as const;
 
 export type Group = (typeof GROUPS)[number];
 
 /** The groups that take long, and are measured only if they are named. */
-const NAMED_ONLY: readonly Group[] = ["scale", "strangers", "age", "record", "month", "years"];
+const NAMED_ONLY: readonly Group[] = ["scale", "strangers", "age", "record", "month", "years", "search"];
 
 export interface BenchOptions {
   only: Group[];
