@@ -54,6 +54,7 @@ export function historyRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/reserves",
     {
+      config: { budgeted: true },
       schema: {
         operationId: "listReserves",
         summary: "What each contract owes by its own books, compared with the tokens it holds; by address",

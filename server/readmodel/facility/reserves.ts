@@ -16,6 +16,8 @@ import { CREATED, type Created } from "./deals.ts";
 // to ask the contracts for. The contracts are called after the view is closed, so that no database connection waits for
 // a chain node.
 
+const FREE_LEASE_COUNT = 1_000;
+
 type Parts = Reserve["parts"];
 type Held = Pick<Reserve, "kind" | "address" | "asset"> & {
   /** Finds out from the events which calls the parts need, and returns the function that makes them. */
@@ -56,6 +58,15 @@ export async function reservesAfter(
   for (const { partsOf, ...where } of held.slice(place + 1, place + 1 + limit))
     asked.push({ ...where, ask: await partsOf(view) });
   return asked;
+}
+
+/**
+ * Whether the reserves count against the visitors' budget of node requests. They ask the node about every lease, and
+ * anybody can open leases. With few of them, an open page must not use up its visitor's share.
+ */
+export async function hasManyLeases({ db }: View): Promise<boolean> {
+  const { is } = eventSql("leases", "Opened", "e");
+  return (await db.query(`select from events e where ${is} offset $1 limit 1`, [FREE_LEASE_COUNT])).rowCount === 1;
 }
 
 /** The reserves of these contracts: what they owe by their own books, and their token balances. */
