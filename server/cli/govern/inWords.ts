@@ -1,15 +1,17 @@
 import { modelNames } from "../../actions/operator/events.ts";
 import { clausesOf } from "../../actions/sponsor/callWords.ts";
 import { unfrozenWarnings } from "../../actions/staff/lostWallet.ts";
+import { isBondCheck } from "../../protocol/bondChecks.ts";
 import { printable } from "../../protocol/printable.ts";
 import { attestationInWords } from "./attestations.ts";
 import type { Governance, OfficeCall } from "./authority.ts";
 import { unsafeLendingWords } from "./lending.ts";
+import { isRecording } from "./resolution.ts";
 import { unwindingInWords, unwoundBy } from "./unwinding.ts";
 
 /**
- * The sentences of a facility's creation or unwinding, an attested lot, a model, a curve, or an unsafe recovery or market,
- * by their labels; undefined for other calls.
+ * The sentences of a facility's creation or unwinding, an attested lot, a model, a curve, a safeguard, or an unsafe
+ * recovery or market, by their labels; undefined for other calls.
  */
 export async function inWordsOf(
   governance: Governance,
@@ -17,6 +19,16 @@ export async function inWordsOf(
   models?: readonly string[],
 ): Promise<Record<string, string> | undefined> {
   try {
+    if (isBondCheck(governance.deployment.addresses, call))
+      return {
+        Safeguard:
+          "Part of the check that a new oracle's bond stands when it is appointed. It costs the access manager two base units of the token.",
+      };
+    if (isRecording(governance, call))
+      return {
+        Safeguard:
+          "Makes this hour and those before it permanent, so that former oracles cannot halt telemetry with them. Anyone may do that.",
+      };
     const unwound = unwoundBy(governance, call);
     if (unwound !== undefined) return await unwindingInWords(governance, unwound);
     const attested = await attestationInWords(governance, call);

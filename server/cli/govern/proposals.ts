@@ -1,6 +1,7 @@
 import { inTurn } from "../../chain/events.ts";
 import { ROLES, delayText } from "../../deploy/governance.ts";
 import { Failure } from "../../base/failure.ts";
+import { isBondCheck } from "../../protocol/bondChecks.ts";
 import {
   accessOf,
   isOpen,
@@ -36,7 +37,14 @@ export async function showProposal(governance: Governance, id: string, flags: Se
 
 export function execution(ids: readonly string[], flags: SearchFlags): Intent {
   return async (governance, from) => {
-    const proposals = await proposalsBy(governance, ids, flags);
+    // An appointment brings along those checks that can be made.
+    const named = await proposalsBy(governance, ids, flags);
+    const proposals = named.filter((one) => !isBondCheck(governance.deployment.addresses, one));
+    if (proposals.length === 0)
+      throw new Failure(
+        "Govern_NotAlone",
+        `${ids[0]} only checks an oracle's bond; execute the proposal of setConfig, which includes it`,
+      );
     const calls = await inTurn(proposals, async (proposal) => {
       const { id, proposer } = demandOpen(proposal);
       if (proposer !== from)

@@ -30,13 +30,19 @@ export interface ReadableCall {
 }
 
 const MAX_DEPTH = 8;
+const APPROVE = INTERFACES.classToken.getFunction("approve").selector;
 /** A contract that the deployment file lacks may belong to a newer facility. */
 const CLONES = ["classToken", "facility"] as const;
 
 export function readableCall(legend: Legend, { to, data }: OfficeCall, depth = 0): ReadableCall {
   const contract = contractBy(legend.deployment, to);
   const target = `${to} (${contract?.name ?? "NOT IN THE DEPLOYMENT FILE"})`;
-  const kind = contract ? contract.kind : CLONES.find((one) => officeFunctionOf(one, data) !== undefined);
+  const isApproval = contract?.name === "asset" && data.startsWith(APPROVE);
+  const kind = isApproval
+    ? "classToken"
+    : contract
+      ? contract.kind
+      : CLONES.find((one) => officeFunctionOf(one, data) !== undefined);
   const decoded = kind !== undefined && depth < MAX_DEPTH ? decode(kind, data) : undefined;
   if (decoded === undefined) return { target, function: "unknown", warning: "this call cannot be decoded", data };
   const { fragment, values, isExact } = decoded;

@@ -7,6 +7,7 @@ import { inTurn } from "../../chain/events.ts";
 import { ROLES, delayText, isWorkoutFunction } from "../../deploy/governance.ts";
 import { Failure } from "../../base/failure.ts";
 import { lacksWorkout } from "../../older/marks.ts";
+import { isBondCheck } from "../../protocol/bondChecks.ts";
 import { INTERFACES, contractsAt } from "../../protocol/contracts.ts";
 import { plain } from "../deploy/run.ts";
 import { demandConsent, isAtTerminal } from "../asking.ts";
@@ -19,6 +20,7 @@ import { markdownWarnings } from "./markdown.ts";
 import { contractBy, officeFunctionOf, roleName, type NamedContract } from "./names.ts";
 import { timeText } from "./outline.ts";
 import { readableCall } from "./readableCall.ts";
+import { isRecording } from "./resolution.ts";
 import { actsOf, authorityCallOf, toAuthority, together, type Act } from "./transactions.ts";
 import { vaultPurchaseWarnings } from "./vaultPurchase.ts";
 import { demandUnwindable, unwoundBy } from "./unwinding.ts";
@@ -34,6 +36,9 @@ export async function describeActs(governance: Governance, from: string, transac
   return await inTurn(actsOf(governance, transaction), async (act) => {
     const call = { ...readableCall(governance, act), inWords: await inWordsOf(governance, act) };
     if (isRenouncing(governance, act)) return { action: "call", ...call };
+    // The contract takes only the filing whose hash it has, so its many words tell a signer nothing.
+    if (isRecording(governance, act))
+      return { action: act.verb, ...call, arguments: { epoch: call.arguments?.["epoch"] } };
     const proposer = act.proposer ?? from;
     const { roleId, delaySec } = await accessOf(governance, proposer, act);
     const terms = { role: roleName(roleId), delay: delayText(delaySec) };
@@ -57,7 +62,8 @@ export function windowOf({ expirySec }: Governance, readyAt: number): { earliest
 export async function simulate(governance: Governance, from: string, transaction: OfficeCall): Promise<bigint> {
   const acts = actsOf(governance, transaction);
   for (const act of acts.filter((one) => one.verb !== "cancel" && !isRenouncing(governance, one))) {
-    await checkAct(governance, from, act);
+    if (!isBondCheck(governance.deployment.addresses, act) && !isRecording(governance, act))
+      await checkAct(governance, from, act);
     await demandSafeLending(governance, act);
   }
   await checkEffects(
@@ -79,7 +85,10 @@ export async function rehearse(
   from: string,
   transaction: OfficeCall,
 ): Promise<string | undefined> {
-  const acts = actsOf(governance, transaction).filter(({ verb }) => verb !== "cancel");
+  // An oracle can post its bond during the delay.
+  const acts = actsOf(governance, transaction).filter(
+    (act) => act.verb !== "cancel" && !isBondCheck(governance.deployment.addresses, act),
+  );
   const ids = acts.filter(({ verb }) => verb === "propose").map((act) => proposalId(from, act));
   if (ids.length === 0) return undefined;
   await checkEffects(governance, from, acts);

@@ -14,6 +14,12 @@ export interface Act extends OfficeCall {
   readonly proposer?: string;
 }
 
+/** The calls that a transaction needs beside its own, and what stays unsafe with them. */
+export interface Additions {
+  readonly calls: readonly OfficeCall[];
+  readonly warnings: readonly string[];
+}
+
 export function proposing(governance: Governance, { to, data }: OfficeCall, wishedAt = 0): OfficeCall {
   return toAuthority(governance, AUTHORITY.encodeFunctionData("schedule", [to, data, wishedAt]));
 }

@@ -3,6 +3,7 @@ import { Failure } from "../../base/failure.ts";
 import { accessOf, proposalId, type Governance, type OfficeCall } from "./authority.ts";
 import { roleName } from "./names.ts";
 import { rehearse, simulate } from "./review.ts";
+import { addSafeguards } from "./safeguards.ts";
 import { proposing, together } from "./transactions.ts";
 
 // Divides calls among the holders of their offices, and finds what each holder can do for them now.
@@ -62,7 +63,7 @@ export async function turnsOf(governance: Governance, assignments: readonly Assi
   );
   return await inTurn([...byHolder], async ([holder, calls]) => {
     const parts = calls.map((call) => (call.next === "propose" ? proposing(governance, call) : call));
-    const transaction = together(governance, parts);
+    const transaction = await addSafeguards(governance, holder, together(governance, parts));
     const gasUnits = await simulate(governance, holder, transaction);
     await rehearse(governance, holder, transaction);
     return { holder, ...transaction, gasUnits };

@@ -1,3 +1,4 @@
+import { isBondCheck } from "../../protocol/bondChecks.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import type { Operation } from "../../schemas/access.ts";
 import { days, renewalStages, utc, type Duty } from "./duty.ts";
@@ -72,6 +73,8 @@ export function proposalDuties(facts: Facts): Duty[] {
   const newest = new Map(facts.proposals.toReversed().map((one) => [one.operationId, one]));
   return [...newest.values()].flatMap((proposal): Duty[] => {
     const { operationId, eventId, caller, target, callData, contract, signature } = proposal;
+    // The appointment of the oracles executes these along with itself.
+    if (isBondCheck(facts.addresses, { to: target, data: callData })) return [];
     const [readyAt, dueAt] = [Number(proposal.readyAt), Number(proposal.expiresAt)];
     const name = `${contract ?? target}.${signature?.split("(")[0] ?? callData.slice(0, 10)}`;
     const shared = {

@@ -2,6 +2,7 @@ import { expect } from "chai";
 import { Wallet } from "ethers";
 
 import { INTERFACES, send } from "../../../server/protocol/contracts.ts";
+import { PUBLIC_ROLE_ID } from "../../../server/protocol/restricted.ts";
 import { CONTRACT_ROLES, OFFICES, RESTRICTIONS, ROLES, type RoleName } from "../../../server/deploy/governance.ts";
 import { facilityCalls } from "../../../server/deploy/handover.ts";
 import { callOf, samplesOf, startDeployed, verbsOf, type Deployed, type Sample } from "../governanceWorld.ts";
@@ -65,13 +66,19 @@ describe("Governance", function () {
         }
     });
 
-    it("has no function role beyond it", async () => {
+    it("has no function role beyond it, except the public one of `record`, which anyone can call anyway", async () => {
       const { authority } = d.contracts;
       const set = await authority.queryFilter(authority.filters.TargetFunctionRoleUpdated());
       const listed = d.targets.flatMap(({ contract, target }) =>
         RESTRICTIONS.filter((one) => one.contract === contract).map(({ selector }) => `${target} ${selector}`),
       );
-      for (const { args } of set) expect(listed).to.include(`${args.target} ${args.selector}`);
+      const beyond = set
+        .map(({ args }) => args)
+        .filter(({ target, selector }) => !listed.includes(`${target} ${selector}`));
+      const { telemetry } = d.contracts;
+      expect(beyond.map(({ target, selector, roleId }) => [target, selector, roleId])).to.deep.equal([
+        [telemetry.target, telemetry.record.fragment.selector, PUBLIC_ROLE_ID],
+      ]);
     });
 
     it("gives each role to its seats with its delay, and to nobody else; the deployer keeps none", async () => {

@@ -162,6 +162,7 @@ describe("read model of registry, access and offers", () => {
       const { admin, keeper } = world.cast;
       await send(as(admin).authority.grantRole(ROLES.GUARDIAN.roleId, keeper.address, 3600));
       const roles = await list<access.Role>("/v1/access/roles?limit=200");
+      expect(roles.map(({ role }) => role)).not.to.include("PUBLIC");
       const guardian = roles.find(({ role }) => role === "GUARDIAN")!;
       expect(guardian.members.map(({ account, delaySec }) => [account, delaySec])).to.deep.equal([
         [admin.address, 0],
