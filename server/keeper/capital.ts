@@ -14,12 +14,13 @@ import { Refusal } from "../protocol/refusal.ts";
 import { BPS } from "../protocol/units.ts";
 import { causeOf, type Cause } from "../protocol/waits.ts";
 import type { Act, Turn } from "./action.ts";
+import { openDarkLots } from "./darkLots.ts";
 import { openFollower } from "./follower.ts";
 import { stoppedPayer } from "./tokens.ts";
 
 // The keeper's work for the vault and the markets, which anyone may do. It claims the vault's income and pays its
 // queue, or takes its steps. It flags borrowers who owe too much, lowers their asked prices, and liquidates them as far
-// as the keeper's own money goes. It removes the flags of those who are healthy again.
+// as the keeper's own money goes, unless a lot is dark. It removes the flags of those who are healthy again.
 
 type Place = Deployment["facilities"][number];
 type MarketPlace = Place["markets"][number];
@@ -93,16 +94,25 @@ export function marketKeeper(
 ) {
   const source = { names: ["markets"] as const, events: ["Borrow"], open: openBorrowers, isUrgent: true };
   const follow = follower.follow(source);
+  const findDarkLots = openDarkLots(contracts);
 
   return async (turn: Turn): Promise<void> => {
-    const places = deployment.facilities.flatMap(({ markets }) => markets);
+    const places = deployment.facilities.flatMap(({ address, markets }) =>
+      markets.map((place) => ({ address, place })),
+    );
     if (places.length === 0) return;
     const borrowers = (await follow(turn.nowAt, () => false))?.borrowers;
-    for (const place of places) {
+    for (const { address, place } of places) {
       for (const borrower of borrowers?.get(place.id) ?? []) {
         const subject = `${borrower} in market ${place.id}`;
         await turn.isolate(subject, async () => {
-          const cause = await watch(contracts, place, borrower, keeper, turn);
+          const cause = await watch(
+            contracts,
+            place,
+            borrower,
+            { keeper, darkLotIds: () => findDarkLots(address) },
+            turn,
+          );
           if (cause !== undefined) turn.defer({ subject, cause });
         });
       }
@@ -118,7 +128,7 @@ async function watch(
   contracts: Contracts,
   place: MarketPlace,
   borrower: string,
-  keeper: string,
+  { keeper, darkLotIds }: { readonly keeper: string; readonly darkLotIds: () => Promise<bigint[]> },
   { act, defer, isDryRun }: Turn,
 ): Promise<Cause | undefined> {
   const { markets } = contracts;
@@ -144,7 +154,10 @@ async function watch(
     return undefined;
   }
   const offer = await weighOffer(contracts, place, borrower);
-  return "kind" in offer ? offer : await liquidate(contracts, place, offer, keeper, act);
+  if ("kind" in offer) return offer;
+  // Worthless shares cost nothing, and their sale writes the bad debt off.
+  const lotIds = offer.exitPrice === 0n ? [] : await darkLotIds();
+  return lotIds.length > 0 ? { kind: "LotDark", lotIds } : await liquidate(contracts, place, offer, keeper, act);
 }
 
 /** A loan as the keeper weighed it. Whatever its borrower does afterwards, the keeper pays for no more than this. */

@@ -47,7 +47,12 @@ export async function filingAt(telemetry: Telemetry, epoch: bigint, slackCount =
 
 /** The meters of the last report before an epoch. The contract tells which epochs in between were skipped. */
 async function metersBefore(telemetry: Telemetry, epoch: bigint, startEpoch: bigint): Promise<Filing["meters"]> {
-  let reported = epoch - 1n;
+  return (await filingAt(telemetry, await findReportedEpoch(telemetry, epoch - 1n, startEpoch))).meters;
+}
+
+/** The newest epoch up to this one that was not skipped. It is below `startEpoch` if there is no report. */
+export async function findReportedEpoch(telemetry: Telemetry, epoch: bigint, startEpoch: bigint): Promise<bigint> {
+  let reported = epoch;
   while (reported >= startEpoch && (await telemetry.skipped(reported))) reported--;
-  return (await filingAt(telemetry, reported)).meters;
+  return reported;
 }

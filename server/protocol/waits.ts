@@ -25,6 +25,7 @@ type CapitalCause =
   | { readonly kind: "InputOld"; readonly untilAt: bigint }
   | { readonly kind: "BatchOpen" | "ExitTooLow" | "Suspended" | "InvoiceOpen"; readonly untilAt: bigint }
   | { readonly kind: "NotDrawn"; readonly classToken: string }
+  | { readonly kind: "LotDark"; readonly lotIds: readonly bigint[] }
   | { readonly kind: "TooDear" | "NearLimit" | "MayNotHold" | "NoMoney" };
 
 /** Why the keeper's work in the compute market waits. */
@@ -36,6 +37,7 @@ type MarketCause =
 type KeeperCause =
   | { readonly kind: "FailedInBlock" | "SilenceAhead" | "AfterOutage"; readonly untilAt: bigint }
   | { readonly kind: "PriceHeld" | "Searching" }
+  /** `isHalted`: the invoice may wait for the end of a halt, which it does only on contracts up to 0.9.0. */
   | { readonly kind: "RentStalled"; readonly lotIds: readonly bigint[]; readonly isHalted: boolean };
 
 /** The kinds of reasons for which a payment date waits. */
@@ -56,7 +58,16 @@ export type Cause = RentCause | DateCause | CapitalCause | MarketCause | KeeperC
 
 /** Whether somebody loses money unless a person acts. */
 export function isAlert({ kind }: Cause): boolean {
-  return ["RentStalled", "PriceHeld", "SilenceAhead", "TooDear", "NearLimit", "MayNotHold", "NoMoney"].includes(kind);
+  return [
+    "RentStalled",
+    "PriceHeld",
+    "SilenceAhead",
+    "TooDear",
+    "NearLimit",
+    "LotDark",
+    "MayNotHold",
+    "NoMoney",
+  ].includes(kind);
 }
 
 /** Something that waits, and the reason. */
@@ -119,6 +130,8 @@ function causeText(cause: Cause): string {
     case "HoursNotSettled":
       return `days that were sold on the compute market are not settled yet; anyone can settle them, and the payment date waits until ${minuteText(cause.untilAt)}`;
     case "Refused":
+      if (cause.code === "ClassPrice_Blocklisted")
+        return `its shares have no price, because the token's issuer has blocklisted the facility or the lease contract; liquidations go on when the issuer lifts that (${cause.code})`;
       return `${TOKEN_STOPS.find(({ code }) => code === cause.code)?.text ?? "a contract refuses it"} (${cause.code})`;
     case "NotPaying":
       return `the facility makes no payments in the state ${cause.state}`;
@@ -142,6 +155,8 @@ function causeText(cause: Cause): string {
       return "buying the collateral would cost more than it is worth";
     case "NearLimit":
       return "the loan is flagged, but the keeper bids only when it is 2 % above its limit";
+    case "LotDark":
+      return `the keeper buys no shares while a lot's working share is below 100 % or the newest report does not show it running (${lotsText(cause.lotIds)}), because their price may hide a loss; tell the bidder, who should ask the operator first`;
     case "MayNotHold":
       return "the keeper's account is not allowed to hold the collateral; tell the bidder, or have it approved";
     case "NoMoney":
@@ -165,14 +180,18 @@ function causeText(cause: Cause): string {
     case "Searching":
       return "the keeper is still searching the chain's events, and its log shows how far it is; anyone else can send these calls";
     case "SilenceAhead":
-      return `unless the oracles file again, the keeper declares their silence at ${minuteText(cause.untilAt)}, and the hourly rent of unreported hours is lost in every deal; restore the oracles`;
+      return `its prepaid rent cannot be invoiced without reports; unless the oracles file again, the keeper declares their silence at ${minuteText(cause.untilAt)} and invoices the reported hours, and the hourly rent of unreported hours is lost in every deal; restore the oracles`;
     case "PriceHeld":
       return 'only a purchase price that the leases hold prevents it; if "rackbond deploy verify" names a planted lease, that price returns to its payer, who may do this again, so enforce under the legal documents';
     case "RentStalled":
-      return `only stalled rent prevents it: the escrow for ${cause.lotIds.map((lotId) => `lot ${lotId}`).join(", ")} counts as cash until the overdue invoice is made; ${cause.isHalted ? "telemetry is halted, so ask the risk manager to resolve the halt" : 'send it with "rackbond exit settle --lease", which says what it lacks'}`;
+      return `only stalled rent prevents it: the escrow for ${lotsText(cause.lotIds)} counts as cash until the overdue invoice is made; ${cause.isHalted ? "telemetry is halted, so ask the risk manager to resolve the halt" : 'send it with "rackbond exit settle --lease", which says what it lacks'}`;
     case "ErrandsUsedUp":
       return `the keeper has paid for as many of these as it may in a day, and goes on at ${minuteText(cause.untilAt)}; anyone else can send it, or raise --errands`;
   }
+}
+
+function lotsText(lotIds: readonly bigint[]): string {
+  return lotIds.map((lotId) => `lot ${lotId}`).join(", ");
 }
 
 /** A time as text, rounded up to the minute. */

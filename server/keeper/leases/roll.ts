@@ -116,7 +116,7 @@ export function leaseRoll(
           if (!seenIds.has(`${address} ${leaseId}`)) watchedIds.add(leaseId);
           seenIds.add(`${address} ${leaseId}`);
         }
-      // A former lease that is not invoiced to its end can still be assigned to the lot's facility.
+      // Up to 0.9.0, a former lease that is not invoiced to its end can still be assigned to the lot's facility.
       for (const lotId of lotIds)
         if (!searchedLotIds.has(lotId)) for (const leaseId of leaseIdsOf(lotId)) watchedIds.add(leaseId);
       searchedLotIds = isWhole ? lotIds : new Set();

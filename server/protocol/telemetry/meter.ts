@@ -163,3 +163,11 @@ export function ratiosOf(growth: Meter): Ratios {
     coverageBps: ratio(growth.reportingCount, BPS, growth.gpuCount),
   };
 }
+
+/**
+ * Whether less than half of a lot's GPUs were up in the hour between two reports. A lot has no meter before its first
+ * report. Curtailed time counts as down, as in a value, because the operator reports it.
+ */
+export function isDarkBetween(before: Meter | undefined, after: Meter): boolean {
+  return after.availableGpuSec - (before?.availableGpuSec ?? 0n) < (after.gpuCount * EPOCH_SEC) / 2n;
+}

@@ -1,7 +1,7 @@
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { HOUR_SEC } from "../../protocol/seconds.ts";
-import { unpackMeter } from "../../protocol/telemetry/meter.ts";
+import { isDarkBetween, unpackMeter } from "../../protocol/telemetry/meter.ts";
 import { metersOfWords } from "../../protocol/telemetry/report.ts";
 import { isStanding, type ReportArgs } from "../telemetry/epochs.ts";
 
@@ -46,10 +46,7 @@ export async function darkLotsOf({ db }: View, lotIds: readonly string[]): Promi
   return suspects.map((lotId) => ({ lotId, isLasting: lasting.includes(lotId) }));
 }
 
-/**
- * The lots that are dark in each of these reports but the oldest, which comes last. Curtailed time counts as down, as in
- * a value, because the operator reports it.
- */
+/** The lots that are dark in each of these reports but the oldest, which comes last. */
 function darkThroughout(reports: readonly FiledMeters[], lotIds: readonly string[]): string[] {
   if (reports.length < 2) return [];
   const byLot = reports.map(({ meterWords }) => new Map(metersOfWords(meterWords).map((one) => [`${one.lotId}`, one])));
@@ -57,8 +54,6 @@ function darkThroughout(reports: readonly FiledMeters[], lotIds: readonly string
     const words = byLot.map((meters) => meters.get(lotId));
     if (!words.every((one) => one !== undefined)) return false;
     const meters = words.map(unpackMeter);
-    const upSec = meters.map(({ availableGpuSec }) => availableGpuSec);
-    const halfSec = (meters[0]!.gpuCount * BigInt(HOUR_SEC)) / 2n;
-    return upSec.slice(1).every((beforeSec, index) => upSec[index]! - beforeSec < halfSec);
+    return meters.slice(1).every((before, index) => isDarkBetween(before, meters[index]!));
   });
 }

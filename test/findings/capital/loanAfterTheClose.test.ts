@@ -30,7 +30,7 @@ describe("Findings: the keeper and a loan on shares that were paid off", () => {
       const telemetry = { challengeSec: () => BigInt(DAY), startEpoch: () => 2n ** 40n };
       const contracts = { ...contractsAt(addresses as never, keeper), telemetry: telemetry as never };
       const vaults = [{ address: w.vault.target, asset: w.asset.target, code: "USD" }];
-      const facilities = [{ markets: [{ ...w.market, id: w.marketId }] }];
+      const facilities = [{ address: w.facility.target, markets: [{ ...w.market, id: w.marketId }] }];
       const keepValue = valueKeeper(contracts, openRecorder(contracts), vaults as never);
       const keepMarkets = marketKeeper(
         contracts,

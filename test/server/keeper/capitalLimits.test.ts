@@ -1,4 +1,4 @@
-import { MaxUint256 } from "ethers";
+import { id, MaxUint256, ZeroHash } from "ethers";
 
 import { keepVault, marketKeeper } from "../../../server/keeper/capital.ts";
 import { frozenPayee } from "../../../server/keeper/tokens.ts";
@@ -17,6 +17,13 @@ describe("the limits of the keeper's own money", () => {
       events: [borrowed("repaid"), borrowed("borrower")],
       "markets.flaggedAt": NOW,
       "markets.flag": refused("Market_AlreadyFlagged"),
+      "facility.lotCount": 1n,
+      "facility.isPledged": true,
+      "registry.lotCount": 1n,
+      "valuation.workingShareBps": 10_000n,
+      "telemetry.startEpoch": 1n,
+      "telemetry.lastEpoch": 0n,
+      "telemetry.commitments": ZeroHash,
     };
     const check = casesOf(usual, ({ contracts, turn }) => marketKeeper(contracts, DEPLOYMENT, at("me"))(turn));
     const APPROVED = "approve(markets 10210200001)";
@@ -39,6 +46,15 @@ describe("the limits of the keeper's own money", () => {
       "judges an older market by its own price",
       { ...pricesOf(100n, 210n), "markets.lastStep": LACKING },
       "waits: TooDear",
+    );
+    const unseen = { "telemetry.lastEpoch": 1n, "telemetry.skipped": false, "telemetry.commitments": id("report") };
+    check("buys nothing while its node lacks the newest report", unseen, "waits: LotDark");
+    const lessWorking = { "valuation.workingShareBps": 9_999n };
+    check("buys nothing while a lot's working share is below 100 %", lessWorking, "waits: LotDark");
+    check(
+      "still writes off a loan against worthless shares then",
+      { ...lessWorking, ...stepped(0n), ...pricesOf(0n), "price.isWorthless": true },
+      BOUGHT,
     );
     check("buys no shares that it may not hold", { "senior.canReceive": false }, "waits: MayNotHold");
     check("waits without money", { "asset.balanceOf": 0n }, "waits: NoMoney");
