@@ -1,6 +1,6 @@
 import { lacksAssignmentRecord } from "../older/marks.ts";
 import { CAUTION_WORDS } from "../protocol/financing/cautions.ts";
-import { scanEvents } from "../protocol/history.ts";
+import { PREVIEW_PATIENCE_MS, scanEvents } from "../protocol/history.ts";
 import type { Facility } from "../schemas/api.ts";
 import type { ActionContext } from "./action.ts";
 import type { Text } from "./figures.ts";
@@ -9,9 +9,6 @@ import type { Text } from "./figures.ts";
 
 export type PlantingSource = Pick<ActionContext, "contracts" | "provider" | "api"> &
   Partial<Pick<ActionContext, "deployment">>;
-
-/** Some nodes give the events of only a few blocks at a time, and a whole search would then take days. */
-export const PATIENCE_MS = 15_000;
 
 const NOT_CHECKED = {
   en: "It is not known whether a lease was assigned to this facility before its creation, because the node did not give all earlier events. On these older contracts, such a lease can hold off enforcement. Look at the facility in a portal of version 0.6.0 or later, or use another node.",
@@ -42,7 +39,7 @@ async function searched({ contracts, deployment, provider }: PlantingSource, fac
   ];
   const blocks = [deployment?.startBlock ?? 0, await provider.getBlockNumber()] as const;
   const leaseIds: string[] = [];
-  for await (const [assigned, [created]] of scanEvents(blocks, read, PATIENCE_MS)) {
+  for await (const [assigned, [created]] of scanEvents(blocks, read, PREVIEW_PATIENCE_MS)) {
     for (const { blockNumber, index, args } of assigned)
       if (created === undefined || (blockNumber - created.blockNumber || index - created.index) < 0)
         leaseIds.push(String(args.leaseId));

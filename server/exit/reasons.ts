@@ -7,6 +7,8 @@ const REASONS: Readonly<Record<string, (facts: RefusalFacts) => string>> = {
   Compute_IndexNotFixed: ({ untilAt }) =>
     `it waits for the day's compute rate, until ${dateText(untilAt)} at the latest`,
   Compute_TooEarly: ({ earliestAt }) => `try again after ${dateText(earliestAt)}`,
+  ClassPrice_Blocklisted: ({ account }) =>
+    `the shares have no price while the token blocklists ${account}; repay needs none`,
   ERC7943CannotReceive: () => "the account needs a valid credential to receive shares",
   ERC7943CannotSend: () => "the account is frozen",
   Facility_NoConsent: ({ lotId, operator }) =>

@@ -98,6 +98,10 @@ export function riskNotices(place: LoanPlace, loan: Loan, outlook: PriceOutlook 
     const text = `${name} is at risk. ${cause} The share price can then fall in one step, and the shares would carry about ${limitText(after)}. A larger loan can be liquidated at once, so repay or add collateral before.`;
     return told(key, "critical", text);
   });
+  if (outlook.suspension !== undefined) {
+    const text = `${name} may lose its price. ${outlook.suspension} Without a price you cannot borrow more or take shares back, and nobody can liquidate the loan. You can still repay.`;
+    notices.push(told("suspension", "notice", text));
+  }
   if (isExposedAt(outlook.barePrice)) {
     const text = `${name} depends on the deal's rent. If its lessees fail or lose their ratings, the shares carry only about ${limitText(outlook.barePrice)}, and a larger loan can be liquidated at once.`;
     notices.push({ ...told("exposed", "notice", text), isRecord: true });

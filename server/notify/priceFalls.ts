@@ -1,5 +1,5 @@
 import type { ActionContext } from "../actions/action.ts";
-import { hasDoubt } from "../actions/due/doubt.ts";
+import { hasDoubt, hasOutage, readAgreedClass } from "../actions/due/doubt.ts";
 import { isMarkdown } from "../actions/staff/markdown.ts";
 import type { ApiClient } from "../base/apiClient.ts";
 import { PRICE_SCALE } from "../model/market.ts";
@@ -34,6 +34,8 @@ export interface PriceOutlook {
   /** The price without any lessee's rent. */
   readonly barePrice: bigint;
   readonly falls: readonly ComingFall[];
+  /** A lapse of evidence, near or past, that suspends the price instead of lowering it. */
+  readonly suspension?: string | undefined;
 }
 
 /** What a class's price can fall to, and why it may do so soon. Undefined without lots, and on the oldest contracts. */
@@ -74,24 +76,39 @@ export async function priceOutlookOf(
     const cause = `The rating of a lessee is valid only until ${utcText(rating.dueAt)}, and 30 days later its rent no longer counts.`;
     falls.push({ key: "rating", cause, price: barePrice });
   }
-  if (hasDoubt(worth) && overdue.length === 0 && rating === undefined) {
+  const expiries = deadlines.filter(
+    (one) => one.kind === "EvidenceExpiring" && isNear(one) && BigInt(one.dueAt) > nowAt,
+  );
+  const levelOf = ({ deadlineId }: Deadline) => Number(deadlineId.split("/").at(-1));
+  const agreedClass = expiries.length > 0 || hasDoubt(worth) ? await readAgreedClass(contracts, address) : 1n;
+  const lapsed =
+    agreedClass > 1n ? lots.find((lot) => (lot.valuedEvidenceClass ?? lot.evidenceClass) < agreedClass) : undefined;
+  if (
+    hasDoubt(worth) &&
+    overdue.length === 0 &&
+    rating === undefined &&
+    (lapsed === undefined || (await hasOutage(contracts, lotIds)))
+  ) {
     const cause = "A lot is down or unattested, so its rent is in doubt.";
     falls.push({ key: "doubt", cause, price: barePrice });
   }
-  const evidence = deadlines.filter(
-    (one) => one.kind === "EvidenceExpiring" && isNear(one) && BigInt(one.dueAt) > nowAt,
-  );
+  const isAgreed = (one: Deadline) => agreedClass > 1n && levelOf(one) <= agreedClass;
+  const [agreed, evidence] = [expiries.find(isAgreed), expiries.filter((one) => !isAgreed(one))];
   if (evidence.length > 0) {
     const keptBps = async (evidenceClass: number) =>
       BPS - (await contracts.valuation.evidenceHaircutBps(evidenceClass));
     // At worst all lots fall from the best class among them to the one below the lowest level that expires.
-    const level = Math.min(...evidence.map(({ deadlineId }) => Number(deadlineId.split("/").at(-1))));
+    const level = Math.min(...evidence.map(levelOf));
     const bestClass = Math.max(level, ...lots.map(({ evidenceClass }) => evidenceClass));
     const hardwareAssets = (worth.hardwareAssets * (await keptBps(level - 1))) / ((await keptBps(bestClass)) || BPS);
     const cause = `Evidence of lot ${evidence[0]!.lotId} expires at ${utcText(evidence[0]!.dueAt)}, which raises its haircut.`;
     falls.push({ key: "evidence", cause, price: await priceWith(hardwareAssets) });
   }
-  return { barePrice, falls: [...falls, ...(await markdownsOf(api, chain, address, lots))] };
+  const suspension = lapsed
+    ? `Lot ${lapsed.lotId} has less than the agreed evidence.`
+    : agreed &&
+      `Lot ${agreed.lotId} has less than the agreed evidence from ${utcText(agreed.dueAt)}, unless that is renewed.`;
+  return { barePrice, falls: [...falls, ...(await markdownsOf(api, chain, address, lots))], suspension };
 }
 
 /** The open proposals that lower an input of this facility's value. */

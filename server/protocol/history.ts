@@ -113,3 +113,6 @@ export async function firstBlockSince(
   }
   return high;
 }
+
+/** How long a preview searches. On a node that gives only a few blocks at a time, a whole search would take days. */
+export const PREVIEW_PATIENCE_MS = 15_000;

@@ -3,7 +3,8 @@ import { LRUCache } from "lru-cache";
 
 import { RetryLater } from "../base/retryLater.ts";
 import { answerOr, type Contracts } from "../protocol/contracts.ts";
-import { isOlder, lacksWorkout } from "../older/marks.ts";
+import { isBeforeRevision, isOlder, lacksWorkout } from "../older/marks.ts";
+import type { CallProvider } from "../chain/contractCalls.ts";
 import type { BlockRow } from "../chain/events.ts";
 
 /** Facts about a token that no event has. They do not change. */
@@ -21,6 +22,8 @@ export interface Tokens {
   isOlder(facility: string, block: Pick<BlockRow, "hash">): Promise<boolean>;
   /** Whether a facility runs on contracts of version 0.4.0 or later. */
   hasWorkout(facility: string, block: Pick<BlockRow, "hash">): Promise<boolean>;
+  /** Whether the system's contracts are from 0.9.0 or earlier. */
+  isBeforeRevision(block: Pick<BlockRow, "hash">): Promise<boolean>;
 }
 
 const KEPT = 256;
@@ -28,14 +31,20 @@ const KEPT = 256;
 const KEPT_MS = 3_600_000;
 
 export function openTokens(
-  contractsAfter: (block: Pick<BlockRow, "hash">) => Pick<Contracts, "classToken" | "facility">,
+  contractsAfter: (block: Pick<BlockRow, "hash">) => Pick<Contracts, "classToken" | "facility" | "valuation">,
+  provider: CallProvider,
   keptMs = KEPT_MS,
 ): Tokens {
   const known = new LRUCache<string, TokenFacts>({ max: KEPT, ttl: keptMs });
   const byDays = new Map<string, boolean>();
   const older = new Map<string, boolean>();
   const lacking = new Map<string, boolean>();
+  let isOlderSystem: boolean | undefined;
+  const readCode = async (address: string) => (await provider.send("eth_getCode", [address, "latest"])) as string;
   return {
+    async isBeforeRevision(block) {
+      return (isOlderSystem ??= await isBeforeRevision(contractsAfter(block), readCode));
+    },
     async hasWorkout(address, block) {
       if (!lacking.has(address))
         lacking.set(address, await lacksWorkout("facility", contractsAfter(block).facility(address)));

@@ -78,6 +78,12 @@ export const MarketSchema = Type.Object(
     isInDeployment: Type.Boolean({
       description: "false if the deployment file lacks the market; its creator may then control its price source",
     }),
+    blocklistedAccount: Type.Optional(
+      Type.String({
+        ...Address,
+        description: "the facility or the lease contract, if there is no price because the token blocklists it",
+      }),
+    ),
   },
   strict,
 );

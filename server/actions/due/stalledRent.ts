@@ -2,8 +2,8 @@ import { max } from "../../protocol/bigints.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
 import { DAY_SEC, epochEndAt } from "../../protocol/units.ts";
 
-// Rent is stalled if a period is not invoiced 15 days after its end. A facility then counts the lease's whole escrow as
-// cover against its defaults, although it may all return to the lessee (docs/rules/deal.md).
+// Take-or-pay rent is stalled if a period is not invoiced 15 days after its end, and up to 0.9.0 so is hourly rent. A
+// facility then counts the lease's whole escrow as cover against its defaults (docs/rules/deal.md).
 
 /** How long before a declaration of the oracles' silence people are warned. */
 export const SILENCE_WARNING_SEC = 7n * DAY_SEC;

@@ -16,6 +16,7 @@ import type { PublicDeployment } from "../../protocol/deployment.ts";
 import { BPS, DAY_SEC, WAD } from "../../protocol/units.ts";
 import { DOWNTURN } from "../../wording/lossWords.ts";
 import { chainTimeAt, type ActionContext } from "../action.ts";
+import { readAgreedClass } from "../due/doubt.ts";
 import { effectText, figureText, percent, type Text } from "../figures.ts";
 import type { MarketLoss } from "./lendersLoss.ts";
 import type { MarketPlace } from "./marketNow.ts";
@@ -40,9 +41,9 @@ const SALE_DAY_COUNT = SALE_SEC / DAY_SEC;
 const joined = (one: Text, other: Text): Text => ({ en: `${one.en} ${other.en}`, ja: one.ja + other.ja });
 
 const WORDS = {
-  unrated: (leaseIds: readonly bigint[]) => ({
-    en: `These leases of the deal have no rated, independent lessee: ${leaseIds.join(", ")}. The shares' value rests on the hardware alone, so expired evidence or a lower price index can liquidate a loan although all rent is paid.`,
-    ja: `この案件の次のリースには、格付けのある独立したリース先がいません：${leaseIds.join(", ")}。持分の価値はハードウェアだけに依存するため、賃料がすべて支払われていても、証拠の失効や価格指数の下落で貸付が清算されることがあります。`,
+  unrated: (leaseIds: readonly bigint[], canLapse: boolean) => ({
+    en: `These leases of the deal have no rated, independent lessee: ${leaseIds.join(", ")}. The shares' value rests on the hardware alone, so ${canLapse ? "expired evidence or " : ""}a lower price index can liquidate a loan although all rent is paid.`,
+    ja: `この案件の次のリースには、格付けのある独立したリース先がいません：${leaseIds.join(", ")}。持分の価値はハードウェアだけに依存するため、賃料がすべて支払われていても、${canLapse ? "証拠の失効や" : ""}価格指数の下落で貸付が清算されることがあります。`,
   }),
   downturn: ({ trancheBps }: MarketLoss) => ({
     en: `If ${DOWNTURN.en}, these shares would lose ${lossText(trancheBps)}. That assumes that all rent stops today, and that the GPUs sell for ${BID} of their depreciated cost, ${SALE_DAY_COUNT} days after enforcement.`,
@@ -93,8 +94,16 @@ export async function lendingWarnings(
     const { contracts } = source;
     const [drawn, nowAt] = await Promise.all([lotsOf(contracts, place.address), chainTimeAt(source)]);
     const leaseIds = drawn.lots.map(({ leaseId }) => leaseId);
+    // A lapse is named if it cannot be ruled out.
+    const mayLapse = () =>
+      findLapsingLots(contracts, place.address, drawn).then(
+        (lotIds) => lotIds.length > 0,
+        () => true,
+      );
+    const unrated = unratedLeaseIds(contracts, leaseIds, nowAt);
     return await Promise.all([
-      unratedLeaseIds(contracts, leaseIds, nowAt),
+      unrated,
+      unrated.then((ids) => ids.length > 0 && mayLapse()),
       coverBpsOf(contracts, place.address, classIndex, drawn, Number(nowAt)),
       insiderBps(contracts, place, classIndex, drawn),
     ]);
@@ -102,7 +111,7 @@ export async function lendingWarnings(
   // The oldest contracts lack some of these views, and their markets must stay usable.
   const found = await read().catch(() => undefined);
   if (found === undefined) return [WORDS.notChecked];
-  const [unratedIds, coverBps, heldBps] = found;
+  const [unratedIds, canLapse, coverBps, heldBps] = found;
   const safeBps = safeCoverBps(params.lltv);
   const isOwn = loanToValueBps !== undefined && classIndex < place.classTokens.length - 1;
   // The appraisal decides whether a loan is liquidated, and the sale what the depositors lose.
@@ -114,10 +123,20 @@ export async function lendingWarnings(
     return downturn.atLimitBps + downturn.depositsBps > 0 && joined(scene, WORDS.depositors(downturn));
   };
   return [
-    unratedIds.length > 0 && WORDS.unrated(unratedIds),
+    unratedIds.length > 0 && WORDS.unrated(unratedIds, canLapse),
     coverBps === null ? WORDS.noCover : stress(coverBps),
     heldBps > INSIDER_LIMIT_BPS && WORDS.insiders(heldBps),
   ].filter((warning) => warning !== false);
+}
+
+/** A facility's lots with more than the agreed evidence. A lapse of it lowers the shares' price, and does not suspend it. */
+export async function findLapsingLots(contracts: Contracts, address: string, known?: Drawn): Promise<bigint[]> {
+  const [{ lots }, agreedClass] = await Promise.all([
+    known ?? lotsOf(contracts, address),
+    readAgreedClass(contracts, address),
+  ]);
+  const classes = await Promise.all(lots.map(({ lotId }) => contracts.registry.evidenceClass(lotId)));
+  return lots.filter((_, place) => classes[place]! > agreedClass).map(({ lotId }) => lotId);
 }
 
 /** The leases whose lessee is related or has no current rating. An id of 0 is no lease. */

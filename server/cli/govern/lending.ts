@@ -1,6 +1,6 @@
 import { dataSlice, keccak256 } from "ethers";
 
-import { lendingWarnings } from "../../actions/lending/lendingRisks.ts";
+import { findLapsingLots, lendingWarnings } from "../../actions/lending/lendingRisks.ts";
 import type { MarketPlace } from "../../actions/lending/marketNow.ts";
 import { marketsIn } from "../../actions/lending/markets.ts";
 import { Failure } from "../../base/failure.ts";
@@ -122,6 +122,7 @@ export async function lendingCallWarnings(governance: Governance, call: OfficeCa
   const meant = lendingCallOf(governance, call);
   if (meant?.kind === "market") {
     const risks = (await lendingWarnings(governance, meant.market)).map(({ en }) => en);
+    risks.push(...(await warnOfLapses(governance, meant.market)));
     if (marketsIn(governance.deployment).some(({ id }) => id === meant.market.id)) return risks;
     return [
       ...risks,
@@ -138,6 +139,16 @@ export async function lendingCallWarnings(governance: Governance, call: OfficeCa
     meant.holder === "leverage"
       ? "Leverage is outside the scope for an audit, and no command uses it. Lending needs only the markets listed."
       : "This opens every market. Its lenders and borrowers depend on an independent bidder for shares and for lots, with a credential and cash for half of each tranche A, and on a guardian who acts on its notices. Name both first.",
+  ];
+}
+
+/** If the lots cannot be read, `lendingWarnings` has said that the deal was not checked. */
+async function warnOfLapses({ contracts, deployment }: Governance, { params }: MarketPlace): Promise<string[]> {
+  const place = deployment.facilities.find(({ classTokens }) => classTokens.includes(params.collateralToken));
+  const lotIds = place === undefined ? [] : await findLapsingLots(contracts, place.address).catch(() => []);
+  if (lotIds.length === 0) return [];
+  return [
+    `These lots have a higher evidence class than the facility's price insists on: ${lotIds.join(", ")}. An operator that lets that evidence lapse lowers their value, which can liquidate sound loans in this market.`,
   ];
 }
 

@@ -1,6 +1,6 @@
 import { isError, MaxUint256, ZeroAddress } from "ethers";
 
-import { answerOr, type Contracts } from "../contracts.ts";
+import { answerOr, explainRevert, type Contracts } from "../contracts.ts";
 
 // What the chain says about the sale of an unhealthy loan's collateral. server/model/liquidation.ts has the rules.
 
@@ -23,6 +23,18 @@ export async function collateralPrices(
   const exitPrice = hasPrice ? price : 0n;
   if (entryPrice === null || book.asset === ZeroAddress) return { exitPrice, entryPrice: exitPrice, claimPrice: null };
   return { exitPrice, entryPrice: entryPrice < MAX_PRICE ? entryPrice : MAX_PRICE, claimPrice: claimPrice ?? 0n };
+}
+
+/** The account whose blocklisting leaves a price source without a price; undefined if that is not so. */
+export async function findBlocklisting({ classPrice }: Contracts, oracle: string): Promise<string | undefined> {
+  try {
+    await classPrice(oracle).price();
+    return undefined;
+  } catch (error) {
+    if (!isError(error, "CALL_EXCEPTION") && !isError(error, "BAD_DATA")) throw error;
+    const refusal = explainRevert(error);
+    return refusal?.code === "ClassPrice_Blocklisted" ? String(refusal.facts["account"]) : undefined;
+  }
 }
 
 /** The prices by which a position is sold. One without collateral has nothing to sell, and needs no price. */

@@ -1,5 +1,5 @@
-// A lot can be let again before a lease in default has its last invoice. The payee can later assign that lease to the
-// lot's facility, whose appraisal then takes the invoice for a debt of the listed lessee.
+// A lot can be let again before a lease in default has its last invoice. Up to 0.9.0, the payee can later assign that
+// lease to the lot's facility, whose appraisal then takes the invoice for a debt of the listed lessee.
 
 /** A lease from before its lot's listed lease. It owes the facility, or else has a period that is not invoiced. */
 export interface FormerLease {

@@ -30,6 +30,7 @@ import { profilesAfter } from "../registry/profiles.ts";
 import { haltOf } from "../telemetry/epochs.ts";
 import type { Tokens } from "../tokens.ts";
 import { findNewLots, releasableOf, silenceOf, stallOf } from "./chainFacts.ts";
+import { days } from "./duty.ts";
 import { lendingMarketsOf } from "./lendingFacts.ts";
 
 // Reads what the rules of deadlines need. Most comes from events; no lot is valued and no meter is read.
@@ -98,9 +99,11 @@ export async function factsOf(view: View, readers: Readers) {
     oracleSets: await newestOf(view, "telemetry", ["ConfigSet"], []),
     shortOracleBonds: (await bondsOf(view, undefined, [])).filter(({ kind, isMet }) => kind === "oracle" && !isMet),
     lendingMarkets: await lendingMarketsOf(view, { deployment, contracts, lots, isCreationRestricted }, deals),
+    isBeforeRevision: await tokens.isBeforeRevision(head),
     halt: await haltOf(view),
     silence: leases.some(needsMeters) ? await silenceOf(contracts) : undefined,
     attestations: await newestOf(view, "registry", ["Attested"], ["lotId", "level"]),
+    shortenings: await findShortenings(view),
     voidings: await newestOf(view, "registry", ["AttestationVoided", "GraceSet"], ["lotId", "level"]),
     heldPrices: await newestOf(view, "leases", ["PriceHeld", "PriceFreed"], ["leaseId"]),
     unbondings: await newestOf(
@@ -147,7 +150,9 @@ async function dealOf(view: View, { tokens, contractsAfter }: Readers, created: 
   const hasWorkout = !(await tokens.isOlder(address, view.head)) && (await tokens.hasWorkout(address, view.head));
   const { standstill, lowDscr, paidOffAt, unwoundAt } = hasWorkout ? await workoutOf(view, created, books) : NO_WORKOUT;
   if (paidOffAt !== null || unwoundAt !== null) return undefined;
-  const listed = state === "Raising" || state === "Funding" ? await listedOf(view, created) : [];
+  const everListed = await listedOf(view, created);
+  const listed = state === "Raising" || state === "Funding" ? everListed : [];
+  const asksEvidence = everListed.length > 0 && !(await tokens.isBeforeRevision(view.head));
   const [raised, repaid] = [await principalOf(view, address), await repaidOf(view, created.tokens)];
   const outstanding = created.tokens.map((token, index) => (raised.get(index) ?? 0n) - (repaid.get(token) ?? 0n));
   const isPurchase = created.ownership === "purchase";
@@ -167,6 +172,8 @@ async function dealOf(view: View, { tokens, contractsAfter }: Readers, created: 
     /** The lots that it holds, and those that it can still draw on. */
     lotIds: new Set([...books.lotIds, ...listed.map(({ lotId }) => lotId)]),
     undrawnLotIds: listed.map(({ lotId }) => lotId).filter((lotId) => !books.lotIds.has(lotId)),
+    /** Below this evidence class a lot is in doubt. It is 0 if the terms have no say in that. */
+    agreedClass: asksEvidence ? Number(settings.minEvidenceClass) : 0,
     hasDrawn: books.drawn > 0n,
     /** Whether its funding lasts 31 days at most. */
     isFundingShort:
@@ -214,6 +221,21 @@ async function newestOf<Name extends ContractName, Event extends EventName<Name>
     `select n.name, n.args, b.time::float8 at from (
        select distinct on (${key}) e.name, e.args, e.block from events e where ${eventSql(contract, names, "e").is}
        order by ${key}, e.block desc, e.log_index desc) n join blocks b on b.number = n.block`,
+  );
+  return rows;
+}
+
+/** The attestations of the last week that end sooner than the one before them, with that one's expiry. */
+async function findShortenings({ db, head }: View) {
+  const attested = eventSql("registry", "Attested", "e");
+  const [lotId, level, expiresAt] = (["lotId", "level", "expiresAt"] as const).map((field) => attested.text(field));
+  const { rows } = await db.query<{ lotId: string; level: string; at: number; formerAt: number }>(
+    `select n."lotId", n.level, b.time::float8 at, n.former::float8 "formerAt" from (
+       select ${lotId} "lotId", ${level} "level", e.block, ${expiresAt}::numeric expiry,
+         lag(${expiresAt}::numeric) over (partition by ${lotId}, ${level} order by e.block, e.log_index) former
+       from events e where ${attested.is}) n join blocks b on b.number = n.block
+     where n.expiry < n.former and b.time > $1 order by n.former desc`,
+    [Number(head.time) - days(7)],
   );
   return rows;
 }

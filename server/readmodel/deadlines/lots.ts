@@ -8,12 +8,27 @@ import { callOf, officeDuty } from "./offices.ts";
 /** `HEARING_SEC` of Bonds.sol. */
 const HEARING_SEC = days(30);
 
+const UNATTESTED = {
+  en: "Without it the lot's readings do not count, and its rent is in doubt.",
+  ja: "失効するとロットの計測値が算入されず、賃料に疑義が生じます。",
+};
+const MARKED_DOWN = {
+  en: "Without it the lot falls to a lower evidence class, with a larger haircut.",
+  ja: "失効すると検証レベルが下がり、担保評価額が減ります。",
+};
+const SUSPENDED = {
+  en: "If it lapses, the lot has less than the agreed evidence. A tranche that needs its value then has no price, so nobody can borrow on it or be liquidated, and a vault that holds it waits. The LTV covenant counts the lot with a larger haircut.",
+  ja: "失効すると、ロットの証拠は合意された検証レベルを下回ります。その評価額に依存するトランシェには価格がなくなり、借入も清算もできず、これを保有するボールトの手続きも保留されます。LTV条項では、ロットの評価額が引き下げられます。",
+};
+
 /** Each level of evidence until its expiry, or until the end of its grace if a swap or a move has voided it. */
 export function evidenceDuties(facts: Facts): Duty[] {
   const lots = new Map(facts.lots.map((lot) => [lot.lotId, lot]));
   const voidings = new Map(facts.voidings.map((one) => [`${one.args.lotId}/${one.args.level}`, one]));
   const { target, selector } = callOf(facts, "attest");
   const office = facts.officeOf(target, selector);
+  const pause = callOf(facts, "pauseBorrowing");
+  const guardians = facts.officeOf(pause.target, pause.selector).accounts;
   return facts.attestations.flatMap(({ at, args: { lotId, level, auditor, expiresAt } }): Duty[] => {
     const lot = lots.get(lotId);
     if (lot === undefined) return [];
@@ -24,8 +39,9 @@ export function evidenceDuties(facts: Facts): Duty[] {
     const deals = dealsWith(facts, [lot]);
     // The auditor is asked to revoke this level while a payment date is stuck. A revocation leaves no grace.
     if (isVoid && level === "1" && dueAt <= facts.nowAt && deals.some(({ isStuck }) => isStuck)) return [];
-    // An operator may do without a higher level, but a lot in use cannot do without the first.
-    const isNeeded = level === "1" && (deals.length > 0 || lot.leaseId !== null);
+    const isAgreed = deals.some(({ agreedClass }) => Number(level) <= agreedClass);
+    // An operator may do without a level that no deal asks for, but a lot in use cannot do without the first.
+    const isNeeded = isAgreed || (level === "1" && (deals.length > 0 || lot.leaseId !== null));
     if (!isNeeded && facts.nowAt > dueAt + days(30)) return [];
     const actByAt = dueAt - office.delaySec;
     const until = isVoid
@@ -34,33 +50,36 @@ export function evidenceDuties(facts: Facts): Duty[] {
           ja: `証明は無効になり、評価に算入されるのは${utc(dueAt)}までです。`,
         }
       : { en: `It is valid until ${utc(dueAt)}.`, ja: `有効期限は${utc(dueAt)}です。` };
-    const result =
-      level === "1"
-        ? {
-            en: "Without it the lot's readings do not count, and its rent is in doubt.",
-            ja: "失効するとロットの計測値が算入されず、賃料に疑義が生じます。",
-          }
-        : {
-            en: "Without it the lot falls to a lower evidence class, with a larger haircut.",
-            ja: "失効すると検証レベルが下がり、担保評価額が減ります。",
-          };
+    const shortening = isVoid
+      ? undefined
+      : facts.shortenings.find((one) => one.lotId === lotId && one.level === level && one.formerAt > dueAt);
+    const sentences = [
+      until,
+      shortening !== undefined && {
+        en: `At ${utc(shortening.at)}, an auditor brought its expiry forward.`,
+        ja: `${utc(shortening.at)}に、監査人が有効期限を繰り上げました。`,
+      },
+      level === "1" ? UNATTESTED : !isAgreed && MARKED_DOWN,
+      isAgreed && SUSPENDED,
+    ].filter((one) => one !== false);
+    const stages =
+      voiding === undefined ? renewalStages(at, actByAt) : { warning: voiding.at, critical: actByAt - days(3) };
     return [
       {
         deadlineId: `evidence/${lotId}/${level}`,
         kind: "EvidenceExpiring",
         role: "auditor",
         accounts: office.accounts.includes(auditor) ? [auditor] : office.accounts,
-        ...concerning(deals, lot.operator),
+        ...concerning(deals, lot.operator, ...(isAgreed ? guardians : [])),
         lotId,
         actByAt,
         dueAt,
-        stages:
-          voiding === undefined ? renewalStages(at, actByAt) : { warning: voiding.at, critical: actByAt - days(3) },
+        stages: shortening === undefined ? stages : { warning: shortening.at, critical: actByAt },
         what: {
           en: `Attest level ${level} of the evidence of lot ${lotId} again.`,
           ja: `ロット${lotId}の検証レベル${level}を改めて証明してください。`,
         },
-        otherwise: { en: `${until.en} ${result.en}`, ja: until.ja + result.ja },
+        otherwise: { en: sentences.map(({ en }) => en).join(" "), ja: sentences.map(({ ja }) => ja).join("") },
         command: attestCommand(lotId, level),
         page: "audit/attest",
       },

@@ -1,4 +1,5 @@
 import { SILENCE_WARNING_SEC } from "../../actions/due/stalledRent.ts";
+import type { Text } from "../../actions/figures.ts";
 import { RENT_WAIT_SEC } from "../../model/lease.ts";
 import { addMonths } from "../../protocol/calendar.ts";
 import { HOUR_SEC } from "../../protocol/seconds.ts";
@@ -45,6 +46,7 @@ export function haltDuties(facts: Facts): Duty[] {
   if (facts.halt === undefined) return [];
   const { fromEpoch, sinceAt } = facts.halt;
   const from = utc(Number(fromEpoch) * HOUR_SEC);
+  const risk = describeDefaultRisk(facts);
   return [
     resolutionDuty(facts, {
       // The operators' alert has the same id, so nobody is told twice.
@@ -55,11 +57,22 @@ export function haltDuties(facts: Facts): Duty[] {
       stages: () => ({ critical: Number(sinceAt) }),
       what: { en: "Resolve the halt of telemetry.", ja: "計測の停止を解除してください。" },
       otherwise: {
-        en: `No report counts from ${from} on, so values go stale and hourly rent is not invoiced.`,
-        ja: `${from}以降の報告は算入されないため、評価は更新されず、時間単位の賃料も請求されません。`,
+        en: `No report counts from ${from} on, so values go stale and hourly rent is not invoiced.${risk.en}`,
+        ja: `${from}以降の報告は算入されないため、評価は更新されず、時間単位の賃料も請求されません。${risk.ja}`,
       },
     }),
   ];
+}
+
+/** A further sentence on the facilities whose hourly rent is prepaid. Up to 0.9.0, that escrow holds off a default. */
+function describeDefaultRisk({ deals, leases, isBeforeRevision, nameOf }: Facts): Text {
+  const payees = leases.filter((one) => needsMeters(one) && one.prepaidAssets !== "0").map(({ payee }) => payee);
+  const names = deals.filter(({ address }) => payees.includes(address)).map(({ address }) => nameOf(address));
+  if (isBeforeRevision || names.length === 0) return { en: "", ja: "" };
+  return {
+    en: ` Prepaid hourly rent is no cash of a facility before its invoice. So ${names.join(" and ")} can default although the lessee has paid, and the buyer of a lot would get that rent. The security agent can put this off with a standstill.`,
+    ja: `前払いされた時間単位の賃料は、請求されるまで案件の資金になりません。そのため、リース先が支払い済みでも${names.join("と")}は債務不履行になることがあり、その賃料はロットの買い手のものになります。担保エージェントはスタンドスティルでこれを延期できます。`,
+  };
 }
 
 /** It is listed only while reports are late, because each report moves its date. */
@@ -81,8 +94,8 @@ export function silenceDuties(facts: Facts): Duty[] {
         ja: "オラクルの報告を再開させるか、オラクルを交代してください。",
       },
       otherwise: {
-        en: `The first missing hour can be reported until ${utc(tooLateAt)}. From ${utc(silentAt)} anyone can declare the oracles silent, as the keeper does if a facility's rent is stalled. The hourly rent of the missed hours is then lost for good, in every lease.`,
-        ja: `最初の未報告の時間を報告できるのは${utc(tooLateAt)}までです。${utc(silentAt)}以降は誰でもオラクルの沈黙を宣言でき、案件の賃料請求が滞っていればキーパーが宣言します。宣言されると、すべてのリースで未報告分の時間単位の賃料が失われます。`,
+        en: `The first missing hour can be reported until ${utc(tooLateAt)}. From ${utc(silentAt)} anyone can declare the oracles silent, as the keeper does if a facility waits for prepaid rent. The hourly rent of the missed hours is then lost for good, in every lease.`,
+        ja: `最初の未報告の時間を報告できるのは${utc(tooLateAt)}までです。${utc(silentAt)}以降は誰でもオラクルの沈黙を宣言でき、案件が前払賃料の請求を待っていればキーパーが宣言します。宣言されると、すべてのリースで未報告分の時間単位の賃料が失われます。`,
       },
       command: null,
     }),
@@ -119,6 +132,7 @@ export function stalledRentDuties(facts: Facts): Duty[] {
           ja: `${utc(endedAt)}に終了した期間が未請求です。前払金はリース先に戻る可能性がありますが、全額が${name}の資金とみなされます。${result.ja}`,
         },
       } as const;
+      // Only the leases of 0.9.0 and earlier call hourly rent stalled.
       if (facts.halt !== undefined && needsMeters(lease))
         return resolutionDuty(facts, {
           ...shared,

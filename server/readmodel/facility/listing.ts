@@ -38,7 +38,7 @@ export async function plantedOf({ db }: View, { address, block, logIndex }: Crea
   return rows.map(({ leaseId }) => leaseId);
 }
 
-/** The leases from before the listed ones that owe a facility, or could still be invoiced for it. */
+/** The leases from before the listed ones that owe a facility, or could still be invoiced for it up to 0.9.0. */
 export async function formerOf({ db, head }: View, { address, block, settings }: Created): Promise<FormerLease[]> {
   const leaseId = defaulted.text("leaseId");
   const { rows } = await db.query<FormerLease>(

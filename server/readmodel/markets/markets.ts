@@ -14,7 +14,7 @@ import { accrued, healthOf, suppliedAssets, utilizationWad, yearlyWad, type Mark
 import { isOlder } from "../../older/marks.ts";
 import type { Liquidation, Market, MarketPoint, Position } from "../../schemas/markets.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
-import { collateralPrices, flagOf, pricesFor } from "../../protocol/financing/collateralSale.ts";
+import { collateralPrices, findBlocklisting, flagOf, pricesFor } from "../../protocol/financing/collateralSale.ts";
 import { BPS, WAD, YEAR_SEC } from "../../protocol/units.ts";
 import { placeOf } from "../eventIds.ts";
 import { ALL, type PageAfter, type PageBefore } from "../pages.ts";
@@ -34,6 +34,8 @@ export interface MarketNow {
   readonly ratePerSecondWad: bigint;
   readonly rateAtTargetRay: bigint | null;
   readonly price: bigint | null;
+  /** The account whose blocklisting is the cause of a missing price. */
+  readonly blocklistedAccount?: string | undefined;
   readonly nowAt: bigint;
   readonly takesBids: boolean;
   /** The prices by which collateral is sold. They are read once, and only if a position needs them. */
@@ -72,6 +74,7 @@ export async function marketNow(contracts: Contracts, book: MarketBook, nowAt: b
     ratePerSecondWad,
     rateAtTargetRay,
     price: price === 0n ? null : price,
+    blocklistedAccount: price === null ? await findBlocklisting(contracts, params.oracle) : undefined,
     nowAt,
     takesBids: !isOlderMarket,
     salePrices: () => (prices ??= collateralPrices(contracts, params)),
@@ -110,6 +113,7 @@ export function shownMarket(
     isBorrowingPaused: book.isBorrowingPaused,
     paysIncome,
     priceScaled: now.price === null ? null : String(now.price),
+    ...(now.blocklistedAccount !== undefined && { blocklistedAccount: now.blocklistedAccount }),
     fullBonusWad: String(fullBonusWad(params.lltv)),
     supplierCount: positions.filter(({ supplyShares }) => supplyShares > 0n).length,
     borrowerCount: positions.filter(({ borrowShares }) => borrowShares > 0n).length,

@@ -94,7 +94,7 @@ const OWN = {
   Valuation_Stale: () => "The facility has no valid value now. Try again after its next appraisal.",
   Valuation_DrawsOpen: () => "This tranche has no price while its sponsor draws. Try again when the facility performs.",
   Valuation_RentInDoubt: () =>
-    "This tranche has no price while rent or a lot is in doubt: an invoice is overdue, a lot is down or has no evidence, or a rating has expired. Try again when that has ended. You can still repay.",
+    "This tranche has no price while rent or a lot is in doubt: an invoice is overdue, a lot is down or has less than the agreed evidence, or a rating has expired. Try again when that has ended. You can still repay.",
   Valuation_NoCurve: () => "The price of a pledged lot is unknown. Try again when the risk role has set its curve.",
   Valuation_IndexOutOfRange: () =>
     "The price of a pledged lot is unknown, because its index is below its range. Try again later.",
@@ -103,6 +103,8 @@ const OWN = {
   Valuation_BadPrice: () => "These shares have no price that a loan can be based on. You can still repay.",
   ClassPrice_NotDrawn: () =>
     "Nobody can borrow on these shares until their facility has ended its draws. Try again then.",
+  ClassPrice_Blocklisted: (f) =>
+    `These shares have no price while the token's issuer blocklists ${f.text("account")}, through which they are paid. Try again when the issuer has lifted that. You can still repay.`,
   Facility_NotAsSeen: () => "The lot or its lease has changed since you looked. Check its escrow, and bid again.",
   ClassPrice_SequencerDown: () =>
     "The chain was down a short while ago, so its prices are not used yet. Try again later.",

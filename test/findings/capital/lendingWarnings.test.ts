@@ -1,5 +1,7 @@
 import { expect } from "chai";
+import { id } from "ethers";
 import { lendingWarnings } from "../../../server/actions/lending/lendingRisks.ts";
+import { lendingCallWarnings } from "../../../server/cli/govern/lending.ts";
 import { leastCoverBps, leastPunctualBps } from "../../../server/model/risk/leastCover.ts";
 import { contractsAt } from "../../../server/protocol/contracts.ts";
 import type { Addresses, PublicDeployment } from "../../../server/protocol/deployment.ts";
@@ -9,14 +11,23 @@ import { GUARDED, lending, show, stressedBps, type Opened, type World } from "./
 
 // What depositors and borrowers are told, against what the contracts then do.
 
-/** A function that gives a market's warnings as one text. */
-function warningsOf(w: World, { marketId: id, params }: Opened) {
+function sourceOf(w: World, { marketId, params }: Opened) {
   const places = Object.entries({ registry: w.registry, leases: w.leases, valuation: w.valuation, markets: w.markets });
   const addresses = Object.fromEntries(places.map(([name, { target }]) => [name, target])) as Addresses;
-  const place = { address: w.facility.target, classTokens: [params.collateralToken], markets: [{ id, ...params }] };
+  const place = {
+    address: w.facility.target,
+    classTokens: [params.collateralToken],
+    prices: [],
+    markets: [{ id: marketId, ...params }],
+  };
   const deployment = { addresses, facilities: [place] } as unknown as PublicDeployment;
-  const source = { contracts: contractsAt(addresses, w.ethers.provider), deployment, provider: w.ethers.provider };
-  return async () => (await lendingWarnings(source, { id, params } as never)).map(({ en }) => en).join("\n");
+  return { contracts: contractsAt(addresses, w.ethers.provider), deployment, provider: w.ethers.provider };
+}
+
+/** A function that gives a market's warnings as one text. */
+function warningsOf(w: World, market: Opened) {
+  const [source, { marketId, params }] = [sourceOf(w, market), market];
+  return async () => (await lendingWarnings(source, { id: marketId, params } as never)).map(({ en }) => en).join("\n");
 }
 
 describe("Findings: the warnings of a deposit or a loan", function () {
@@ -24,11 +35,12 @@ describe("Findings: the warnings of a deposit or a loan", function () {
   let w: World;
   let back: () => Promise<void>;
   let params: Opened["params"];
+  let source: ReturnType<typeof sourceOf>;
   let warnings: () => Promise<string>;
   before(async () => {
     w = await lending(template(), 6);
     const market = await w.open(GUARDED);
-    [params, warnings] = [market.params, warningsOf(w, market)];
+    [params, source, warnings] = [market.params, sourceOf(w, market), warningsOf(w, market)];
     back = await w.mark();
   });
   afterEach(() => back());
@@ -41,6 +53,20 @@ describe("Findings: the warnings of a deposit or a loan", function () {
     await w.valuation.rate(w.lessees[0]!, { asOfAt: await w.time.latest(), maxAgeSec: 0, lesseeBucket: 4 });
     await w.wait(DAY);
     expect(await warnings()).to.contain(`no rated, independent lessee: ${w.listings[0]!.leaseId}.`);
+    expect(await warnings()).not.to.contain("expired evidence");
+    await w.registry.attest(4, 3, 2n ** 40n, id("report"));
+    expect(await warnings()).to.contain("expired evidence");
+  });
+
+  it("tell the risk manager who creates a market of a lot with more than the agreed evidence", async () => {
+    const creation = {
+      to: w.markets.target as string,
+      data: w.markets.interface.encodeFunctionData("createMarket", [params]),
+    };
+    const said = async () => (await lendingCallWarnings(source as never, creation)).join();
+    expect(await said()).not.to.contain("higher evidence class");
+    await w.registry.attest(4, 3, 2n ** 40n, id("report"));
+    expect(await said()).to.contain("higher evidence class than the facility's price insists on: 4.");
   });
 
   for (const party of ["sponsor", "lessee"] as const)

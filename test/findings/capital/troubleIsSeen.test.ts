@@ -36,11 +36,11 @@ describe("Findings: the services see", () => {
 
   it("why a listed lot is in doubt after its lessee's default", async () => {
     const w = await watched();
-    const doubt = async () => {
+    const doubt = async (isBeforeRevision = false) => {
       await w.appraise();
       const head = { time: BigInt(await w.time.latest()) } as never;
       const pledged = { head, address: w.address, asset: w.market.loanToken, hasWorkout: true, lotIds: w.lotIds };
-      const [lot] = await lotValuesOf(w.contracts, { ...pledged, observations: new Map() });
+      const [lot] = await lotValuesOf(w.contracts, { ...pledged, isBeforeRevision, observations: new Map() });
       return [lot!.rentDoubt, await isAppraisedInDoubt(w.contracts, w.address)];
     };
     w.facts.isPaying = false;
@@ -52,6 +52,8 @@ describe("Findings: the services see", () => {
     await w.wait(6 * DAY);
     await w.observe();
     expect(await doubt()).to.deep.equal(["Outage", true]);
+    await w.registry.revokeAttestation(4, 2);
+    expect([(await doubt())[0], (await doubt(true))[0]]).to.deep.equal(["NoEvidence", "Outage"]);
     await w.registry.revokeAttestation(4, 1);
     expect(await doubt()).to.deep.equal(["NoEvidence", true]);
   });

@@ -3,6 +3,8 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { id } from "ethers";
 import { readDeployment } from "../../../server/cli/commandContext.ts";
+import { notesOf } from "../../../server/cli/deploy/facilityDefaults.ts";
+import { governanceOf } from "../../../server/cli/govern/authority.ts";
 import { readState } from "../../../server/cli/deploy/state.ts";
 import { collateralRiskOf, defaultClassesOf } from "../../../server/deploy/facility.ts";
 import { dealTemplate } from "../../../server/model/deal/template.ts";
@@ -107,6 +109,16 @@ describe("Findings: what a new facility exposes lenders and depositors to", func
   it("is no class of a deal with rent by the hour, whose value rests on its hardware alone", () => {
     const classesOf = (name: string) => defaultClassesOf(parseDeal(name, shipped(name)).content);
     expect([classesOf("crusoe-2023"), classesOf("xai-2026")]).to.deep.equal([[], [0]]);
+  });
+
+  it("stays the most senior class on mixed evidence classes, with a note while a class has a market", async () => {
+    const template = dealTemplate("2026-03-01");
+    const lots = [1, 2].map((evidenceClass) => ({ ...template.lots[0], name: `lot ${evidenceClass}`, evidenceClass }));
+    const deal = parseDeal("deal", { ...template, lots }).content;
+    const governance = await governanceOf(world.deployment, world.provider);
+    const isNoted = async (classIndexes: number[]) =>
+      (await notesOf(governance, deal, { classIndexes, referenceDaysAt: new Map() })).join().includes("mixed evidence");
+    expect([defaultClassesOf(deal), await isNoted([0]), await isNoted([])]).to.deep.equal([[0], true, false]);
   });
 
   it("is no class of a facility without listed lots, where a sham lease would raise the price", async () => {

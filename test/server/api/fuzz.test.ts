@@ -132,6 +132,11 @@ describe("whatever is asked of the API", () => {
       store,
       deployment: sampleSources().deployment() as Deployment,
       contractsAfter: () => sixes as never,
+      provider: {
+        ...silentParts.provider,
+        send: (method, params) =>
+          (params as unknown[])[0] === 6n ? Promise.resolve("0x06") : silentParts.provider.send(method, params),
+      },
     });
     const readings = intakeOf("inserted");
     // Contracts that answer six cannot give the lists that the vault and the markets need.

@@ -29,7 +29,7 @@ describe("the API on contracts of an older version", () => {
     const facility = (address: string) => ({
       lettingRules: () => (address === "older" ? Promise.reject(unknown) : Promise.resolve(0n)),
     });
-    const tokens = openTokens(() => ({ facility }) as never);
+    const tokens = openTokens(() => ({ facility }) as never, {} as never);
     const found = ["older", "newer"].map((address) => tokens.accruesByDays(address, { hash: "0x" }));
     expect(await Promise.all(found)).to.deep.equal([true, false]);
   });

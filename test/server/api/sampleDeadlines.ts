@@ -43,6 +43,7 @@ export const DEAL: Deal = {
   lowDscr: null,
   lotIds: new Set(["1", "2"]),
   undrawnLotIds: [],
+  agreedClass: 0,
   hasDrawn: true,
   isFundingShort: true,
   createdAt: dayAt(-10),
@@ -109,6 +110,7 @@ const valid = { asOfAt: day(0), maxAgeSec: String(days(400)) };
 
 const FACTS: Some<Facts> = {
   addresses: {},
+  shortenings: [],
   deals: [
     DEAL,
     other(1, { state: "Raising" }),

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 
 import { expect } from "chai";
-import type { Wallet } from "ethers";
+import { id, type Wallet } from "ethers";
 
 import type { Program } from "../../../server/local.ts";
 import type { Subject } from "../../../server/notify/notice.ts";
@@ -87,14 +87,15 @@ describe("notify: calls that nobody sends", () => {
       expect(await told("RentStalled")).to.deep.equal([]);
     });
 
-    it("does not call an hourly escrow stalled, and asks the risk office to end a halt", async () => {
+    it("does not call an hourly escrow stalled, and says that a halt can end in a default", async () => {
       await goTo(330);
       await runDates();
       await goTo(360);
       await prepay(2, 10n ** 12n);
       await halt();
       expect(await told("RentStalled")).to.deep.equal([]);
-      expect(await severities("TelemetryHalted")).to.deep.equal(["critical"]);
+      const [notice] = await told("TelemetryHalted");
+      expect(`${notice!.severity} ${notice!.text}`).to.match(/^critical .*can default although the lessee has paid/);
       await send(as(world.cast.admin).telemetry.resolve(false));
     });
 
@@ -139,6 +140,15 @@ describe("notify: calls that nobody sends", () => {
     before(() => start({ isPurchase: true, isOlder: true }));
     after(stop);
 
+    it("says that an expiry of evidence lowers the value", async () => {
+      await send(as(world.cast.auditor).registry.renew(1, 2, START_AT + DAY_SEC, id("report")));
+      expect((await told("EvidenceExpiring"))[0]!.text)
+        .to.match(/brought its expiry forward.*falls to a lower evidence class/)
+        .and.not.contain("no price");
+      await send(as(world.cast.auditor).registry.renew(1, 2, 2 ** 40, id("report")));
+      expect(await told("EvidenceExpiring")).to.deep.equal([]);
+    });
+
     it("says when only a parked escrow prevents a default", async () => {
       await goTo(46);
       await send(as(world.cast.admin).leases.settle(1, 0));
@@ -162,6 +172,7 @@ describe("notify: calls that nobody sends", () => {
         expect(await severities(subject)).to.deep.equal(["critical"]);
       }
       expect(await told("TelemetryHalted", { account: admin.address })).to.have.length(1);
+      expect((await told("TelemetryHalted"))[0]!.text).not.to.contain("can default");
       await send(as(admin).telemetry.resolve(false));
       expect(await told("TelemetryHalted")).to.deep.equal([]);
     });

@@ -7,6 +7,7 @@ import { id, Wallet, ZeroAddress } from "ethers";
 import { marketsIn } from "../../../server/actions/lending/markets.ts";
 import type { MarketPlace } from "../../../server/actions/lending/marketNow.ts";
 import { apiAt } from "../../../server/base/apiClient.ts";
+import { openDarkLots } from "../../../server/keeper/darkLots.ts";
 import type { Program } from "../../../server/local.ts";
 import { PRICE_SCALE } from "../../../server/model/market.ts";
 import type { NoticeUpdate, Subject } from "../../../server/notify/notice.ts";
@@ -15,8 +16,11 @@ import { contractsAt, INTERFACES, send } from "../../../server/protocol/contract
 import { AUTHORITY_ROLES } from "../../../server/protocol/roles.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
+import type { Market } from "../../../server/schemas/markets.ts";
+import { ClassPrice__factory } from "../../../types/factories/valuation/ClassPrice__factory.ts";
 import { fund, presentCredential } from "../../../world/seed.ts";
 import { runHere } from "../../worlds/commands.ts";
+import { issuedBy } from "../../worlds/issuers.ts";
 import {
   advanceTo,
   getJson,
@@ -107,9 +111,40 @@ describe("notify: lending, on a chain", () => {
         const notices = await pauses();
         expect(keysOf(notices)).to.deep.equal(["critical token"]);
         expect(notices[0]!.text).to.include(text);
+        // This price source was created before the token had a blocklist, so it still gives a price.
+        expect(notices[0]!.text).to.include("new loans can cost the lenders money");
       }
     } finally {
       await setCode(ownCode);
+    }
+  });
+
+  it("shows a blocklisting as the cause of a missing price, to the guardian, in the API and before a deposit", async () => {
+    const { addresses, facilities } = world.deployment;
+    const [admin, { oracle }, { address }] = [world.cast.admin.connect(world.provider), market.params, facilities[0]!];
+    const codes = await Promise.all(
+      [addresses.asset, oracle].map(async (one) => [one, await world.provider.getCode(one)]),
+    );
+    const token = await issuedBy("Circle", addresses.asset, admin);
+    const { data } = await new ClassPrice__factory(admin).getDeployTransaction(
+      addresses.valuation,
+      address,
+      0,
+      ZeroAddress,
+    );
+    await world.provider.send("anvil_setCode", [oracle, await world.provider.call({ data })]);
+    await send(token.setBlocklisted(address, true));
+    try {
+      expect((await pauses())[0]!.text).to.match(/blocklisted the facility\. The shares have no price/);
+      const [shown] = (await getJson<{ items: Market[] }>(program, "/v1/markets")).items;
+      expect(shown).to.include({ priceScaled: null, blocklistedAccount: address });
+      await fund({ ...world, addresses }, world.cast.saver, addresses.markets, 10n ** 6n);
+      const preview = await run(world.cast.saver, ["invest", "lend", "--amount", "1", "--dry-run"]);
+      expect(preview).to.contain(`has blocklisted ${address}`);
+    } finally {
+      await send(token.setBlocklisted(address, false));
+      for (const code of codes) await world.provider.send("anvil_setCode", code);
+      await world.provider.send("evm_mine", []);
     }
   });
 
@@ -138,6 +173,12 @@ describe("notify: lending, on a chain", () => {
       await runHours(hourCount);
       expect(keysOf(await pauses())).to.deep.equal(["warning dark"]);
     }
+  });
+
+  it("stops the keeper's bids for the dark lot, whose working share is still full", async () => {
+    const contracts = as(world.cast.keeper);
+    expect(await contracts.valuation.workingShareBps(2)).to.equal(10_000n);
+    expect(await openDarkLots(contracts)(world.deployment.facilities[0]!.address)).to.deep.equal([2n]);
   });
 
   it("gives the guardian the call that pauses borrowing after one more hour, and still names the lot then", async () => {
@@ -200,10 +241,31 @@ describe("notify: lending, on a chain", () => {
       const withdrawal = INTERFACES.valuation.encodeFunctionData("rate", [lessee, { ...rating, maxAgeSec: 0 }]);
       await send(as(auditor).authority.schedule(valuation, withdrawal, 0));
     }
-    const { barePrice, falls } = await outlook();
+    expect((await outlook()).falls.map(({ key }) => key)).not.to.include("evidence");
+    // The deal asks for class 2, so only the lapse of a higher level lowers the price.
+    await send(as(auditor).registry.renew(1, 3, (await now()) + 4 * DAY_SEC, id("report")));
+    await send(valuation.setHaircuts([10_000, 5_000, 4_000, 1_500, 500], [1_000, 2_500, 5_000, 8_000, 10_000]));
+    const { barePrice, falls, suspension } = await outlook();
+    expect(suspension).to.match(/^Lot 1 has less than the agreed evidence from /);
     expect(falls.map(({ key }) => key.split("/")[0])).to.deep.equal(["rating", "evidence", "markdown"]);
     expect([falls[0]!.price, falls[2]!.price]).to.deep.equal([barePrice, null]);
     expect(falls[1]!.price! < barePrice && falls[1]!.price! > PRICE_SCALE / 2n).to.equal(true);
+  });
+
+  it("tells auditor, operator and guardian at once of an expiry that was brought forward, and of its lapse", async () => {
+    const { admin, auditor, operator } = world.cast;
+    for (const party of [auditor, operator, admin]) {
+      const notice = (await told(party, "EvidenceExpiring")).find(({ text }) => text.includes("level 2"));
+      expect(`${notice!.severity} ${notice!.text}`).to.match(
+        /^warning .*level 2.*brought its expiry forward.*has no price/,
+      );
+    }
+    await send(as(auditor).registry.revokeAttestation(1, 2));
+    expect((await pauses()).map(({ text }) => text).join()).to.contain("Lot 1 has less than the agreed evidence");
+    const risks = keysOf(await told(borrower, "LoanAtRisk"));
+    expect(risks).to.include("notice suspension").and.not.include("critical doubt");
+    await send(as(auditor).registry.renew(1, 2, (await now()) + 300 * DAY_SEC, id("report")));
+    expect(keysOf(await pauses())).not.to.include("warning evidence");
   });
 
   it("tells the borrower, and nobody else, that its loan can be liquidated, is flagged and was sold", async () => {

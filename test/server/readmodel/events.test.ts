@@ -476,7 +476,7 @@ describe("read model out of events", () => {
       expect((await model.facility(second))!.plantedLeaseIds).to.deep.equal(["71"]);
     });
 
-    it("names a listed lot's former lease while it lacks an invoice or owes the facility", async () => {
+    it("names a listed lot's former lease up to 0.9.0, while it lacks an invoice or owes the facility", async () => {
       const [third, before] = [account(70), block];
       const lotIds = { 80: "8", 81: "8", 82: "8", 83: "9", 84: "10" };
       for (const [leaseId, lotId] of Object.entries(lotIds)) {
@@ -496,7 +496,14 @@ describe("read model out of events", () => {
         { ...place, logIndex: 1, args: { facility: third, lotId: "8", leaseId: "85" } },
         { ...place, logIndex: 2, args: { facility: third, lotId: "9", leaseId: "0" } },
       ]);
-      const former = async () => (await model.facility(third))!.formerLeases;
+      expect((await model.facility(third))!.formerLeases).to.deep.equal([]);
+      const older = readModel({
+        ...silentParts,
+        store,
+        deployment: { chainId: 1, addresses: { asset } } as Deployment,
+        provider: { ...silentParts.provider, send: () => Promise.resolve("0x00") },
+      });
+      const former = async () => (await older.facility(third))!.formerLeases;
       expect(await former()).to.deep.equal(["80", "81"].map((leaseId) => ({ leaseId, isOwing: false })));
       const payment = { ...paid("0", "0"), leftAssets: "9" };
       await lease("Invoiced", { leaseId: "80", payee: operator, payment });

@@ -20,7 +20,7 @@ import { earnedBetween } from "../../../server/readmodel/markets/vaultOutlook.ts
 import { openTokens } from "../../../server/readmodel/tokens.ts";
 import { viewsOf } from "../../../server/readmodel/views.ts";
 import type { Store } from "../../../server/store/store.ts";
-import { silentContracts } from "./silent.ts";
+import { silentContracts, silentParts } from "./silent.ts";
 import { openStoreIn } from "../../worlds/database.ts";
 
 // Figures that an investor decides by, in the situations in which they are easy to get wrong.
@@ -266,7 +266,7 @@ describe("a facility that pays less than is due", () => {
   it("gives a yearly return to a holder who was sent shares: they count with their value then", async () => {
     const addresses = { markets: "", leverage: "", vault: "", asset: giver };
     const { ledger, transfers } = await viewsOf(store)(async (now) => {
-      const tokens = openTokens(() => silentContracts);
+      const tokens = openTokens(() => silentContracts, silentParts.provider);
       const [own] = await ledgersOf(now, tokens, { account: holder, addresses, method: "fifo" });
       return { ledger: own!, transfers: await transfersOf(now, own!) };
     });

@@ -388,7 +388,7 @@ describe("flows out of events", () => {
         ]);
         const earned = (holder: string) =>
           viewsOf(store)(async (now) => {
-            const tokens = openTokens(() => silentContracts);
+            const tokens = openTokens(() => silentContracts, silentParts.provider);
             const [ledger] = await ledgersOf(now, tokens, { account: holder, addresses: at, method: "fifo" });
             return interestOf(ledger!.holding);
           });

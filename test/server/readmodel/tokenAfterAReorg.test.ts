@@ -9,7 +9,7 @@ describe("Finding: the API keeps the symbol of a class token whose address a re-
   it("asks the token again after a while", async () => {
     let symbol = "FIRST-A";
     const classToken = () => ({ decimals: () => Promise.resolve(6n), symbol: () => Promise.resolve(symbol) });
-    const tokens = openTokens(() => ({ classToken }) as never, 5);
+    const tokens = openTokens(() => ({ classToken }) as never, {} as never, 5);
     const read = async () => (await tokens.factsOf(ZeroAddress, { hash: ZeroHash as Hex })).symbol;
     expect(await read()).to.equal("FIRST-A");
     symbol = "SECOND-A";

@@ -82,7 +82,9 @@ export function MarketView({ market }: { market: Market }) {
         !isInDeployment && words.unknownMarket,
         !market.takesBids && words.older,
         market.isBorrowingPaused && words.paused,
-        isInDeployment && price.price === null && words.stale,
+        isInDeployment &&
+          price.price === null &&
+          (market.blocklistedAccount === undefined ? words.stale : words.blocklisted(market.blocklistedAccount)),
       ].map(
         (text) =>
           text && (

@@ -41,6 +41,8 @@ export const marketsWords = withLabels({
     paused: "New loans are stopped in this market. You can still repay, withdraw and liquidate.",
     stale:
       "The shares have no valid value at the moment. You can still repay and pledge. Borrowing, and taking shares back while you have a debt, must wait for a new value.",
+    blocklisted: (account: string) =>
+      `The shares have no price, because the token's issuer has blocklisted ${account}, through which they are paid. You can still repay and pledge. Borrowing, liquidations, and taking shares back while you have a debt must wait until the issuer lifts that.`,
     flagged:
       "Your loan is above its limit, and the bonus for liquidating it rises with time. Repay, or pledge more shares.",
     offered:
@@ -111,6 +113,8 @@ export const marketsWords = withLabels({
     paused: "この市場では新規借入が停止されています。返済・引き出し・清算は可能です。",
     stale:
       "現在、担保の有効な価格がありません。返済と担保の追加は可能です。借入と、債務がある場合の担保の引き出しは、価格が更新されるまでお待ちください。",
+    blocklisted: (account) =>
+      `持分への支払いが経由する${account}をトークンの発行者がブロックリストに登録したため、持分に価格がありません。返済と担保の追加は可能です。借入、清算、債務がある場合の担保の引き出しは、登録が解除されるまでできません。`,
     flagged: "この借入は上限を超えました。清算者への割増は時間とともに上昇します。返済するか、担保を追加してください。",
     offered: "担保が売りに出されています。価格は掛目後の評価単価に達するまで、1時間ごとに引き下げられます。",
     recovered:

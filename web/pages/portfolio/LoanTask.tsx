@@ -58,7 +58,10 @@ export function LoanTask({ books, loan, state }: { books: Books; loan: Loan; sta
       actions={actions}
     >
       {state === "over" || state === "unpriced" ? (
-        words[state]
+        <>
+          {market?.blocklistedAccount !== undefined && words.blocklisted}
+          {words[state]}
+        </>
       ) : (
         <>
           {words.room(percentText(roomBpsOf({ healthWad: BigInt(loan.healthWad!) }), language, 1))}

@@ -18,6 +18,7 @@ export const taskWords = inBoth({
     reachesLimit: (day: string) =>
       ` Each payment lowers that price, so the loan reaches its limit by ${day} if you repay nothing.`,
     over: "It is beyond its limit, so your pledged shares can be sold at a discount. Repay, or pledge more shares.",
+    blocklisted: "The token's issuer has blocklisted the facility or the lease contract. ",
     unpriced: "The loan may be beyond its limit when a price returns. Interest keeps running, and you can still repay.",
     loanToValue: (part: string) => `${part} loan to value`,
     suggested: (part: string) => `${part}: suggested`,
@@ -63,6 +64,7 @@ export const taskWords = inBoth({
     room: (part) => `持分の価格が${part}下落すると、清算の対象になります。`,
     reachesLimit: (day) => `価格は分配のたびに下がるため、返済しない場合は${day}までに上限に達します。`,
     over: "上限を超えているため、担保の持分が割安で売却されるおそれがあります。返済するか、担保を追加してください。",
+    blocklisted: "トークンの発行者が、案件またはリースコントラクトをブロックリストに登録しています。",
     unpriced: "価格が再び付いた時点で、上限を超えているおそれがあります。利息は発生し続けます。返済は可能です。",
     loanToValue: (part) => `LTV（借入比率）${part}`,
     suggested: (part) => `推奨${part}`,
