@@ -50,7 +50,7 @@ export async function lookAt(page: Page, name: string): Promise<void> {
 }
 
 /** What is wrong with the page when it is unfolded, at every size. */
-async function faultsOf(page: Page, name: string, asksAxe: boolean): Promise<string[]> {
+export async function faultsOf(page: Page, name: string, asksAxe: boolean): Promise<string[]> {
   const faults: string[] = [];
   await unfoldAll(page);
   faults.push(...(await oldWording(page)).map((fault) => `${name}: ${fault}`));

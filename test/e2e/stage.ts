@@ -130,12 +130,7 @@ export async function startStage(hasMonth: boolean): Promise<Stage> {
   await demo.answer();
 
   const { performing, raising, funding, lessee } = await demo.state();
-  const browser = await chromium.launch({
-    timeout: scaledMs(180_000),
-    executablePath: CHROMIUM,
-    args: ["--no-sandbox", "--disable-dev-shm-usage", "--force-color-profile=srgb", ONLY_LOOPBACK],
-  });
-  closing.push(() => browser.close());
+  const browser = await launchBrowser();
 
   const agents: { exporter: Exporter; agent: AgentHost }[] = [];
   const handIn = async (epoch: bigint) => {
@@ -187,6 +182,17 @@ export async function startStage(hasMonth: boolean): Promise<Stage> {
     passChallenge: () => passHours(CHALLENGE_HOURS),
     visit: (path, options = {}) => visit(browser, job, path, options),
   };
+}
+
+/** Starts a browser, which is closed after the last test. */
+export async function launchBrowser(): Promise<Browser> {
+  const browser = await chromium.launch({
+    timeout: scaledMs(180_000),
+    executablePath: CHROMIUM,
+    args: ["--no-sandbox", "--disable-dev-shm-usage", "--force-color-profile=srgb", ONLY_LOOPBACK],
+  });
+  closing.push(() => browser.close());
+  return browser;
 }
 
 function newHost(place: number): NewHost {
