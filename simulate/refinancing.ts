@@ -68,7 +68,13 @@ function nextDeal({ deal, chain }: Stage, month: number, raisedE6: bigint, coupo
   const senior = deal.ownership === "loan" ? raisedE6 - 10n ** 6n : (raisedE6 * SENIOR_BPS) / BPS;
   const { callPremiumBps } = deal.classes[0]!;
   const fixed = { name: "A", principal: "LevelPay", dayCount: "30/360", callPremiumBps } as const;
-  const { callableMonth: _call, anticipatedRepaymentMonth: _date, paymentDates: _table, ...rest } = deal;
+  const {
+    callableMonth: _call,
+    callPricesBps: _prices,
+    anticipatedRepaymentMonth: _date,
+    paymentDates: _table,
+    ...rest
+  } = deal;
   return {
     ...rest,
     name: `${deal.name}-refinanced`,

@@ -72,7 +72,7 @@ export function facilitySettings(addresses: Addresses, cast: Cast, offering: Off
     minimumAssets: targetAssets,
     callPremiumBps: 0,
     balloonAssets: 0n,
-    scheduledWad: [],
+    scheduledWad: [] as bigint[],
     couponBps: kind === 0 ? DEAL.couponBps : 0n,
     termMonthCount: kind === 0 ? DEAL.termMonths : 0n,
   });

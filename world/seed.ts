@@ -37,6 +37,7 @@ export interface SeedOptions {
   startAt: number;
   firstPaymentAt: number;
   callableAt?: number;
+  callPricesWad?: readonly bigint[] | undefined;
   hasDemo?: boolean | undefined;
   isReserveFunded?: boolean;
   isListed?: boolean | undefined;
@@ -238,11 +239,20 @@ export async function presentCredential(
 }
 
 async function createFacility(
-  { cast, addresses, genesisAt, firstPaymentAt, callableAt = 0, isPurchase = false, covenants: changed }: SeedOptions,
+  options: SeedOptions,
   admin: Contracts,
   amounts: Pick<Offering, "seniorAssets" | "costAssets" | "initialReserveAssets" | "operatingFee">,
   listings: readonly Listing[],
 ): Promise<{ facility: string; classTokens: string[] }> {
+  const {
+    cast,
+    addresses,
+    genesisAt,
+    firstPaymentAt,
+    callableAt = 0,
+    isPurchase = false,
+    covenants: changed,
+  } = options;
   const settings = facilitySettings(addresses, cast, {
     name: "Rackbond One",
     symbol: "RB1",
@@ -250,6 +260,7 @@ async function createFacility(
     raiseUntilAt: genesisAt + DAY_SEC,
     firstPaymentAt,
   });
+  settings.classes.at(-1)!.terms.scheduledWad = [...(options.callPricesWad ?? [])];
   const letting = isPurchase ? lettingRulesOf(USUAL_LETTING) : undefined;
   const covenants = { ...settings.covenants, ...changed };
   const terms = [{ ...settings, covenants, callableAt }, listedTerms(addresses.bonds, listings, [], letting)] as const;

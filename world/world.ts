@@ -35,6 +35,8 @@ export interface WorldOptions {
   firstPaymentAt: number;
   /** The time from which the facility can be redeemed; by default never. */
   callableAt?: number;
+  /** The facility's table of call prices; by default none. */
+  callPricesWad?: readonly bigint[] | undefined;
   /** Whether the reserve is funded at closing. An empty one is filled before any principal is paid. */
   isReserveFunded?: boolean;
   /** Whether the facility lists its lots and its take-or-pay lease. */

@@ -83,9 +83,10 @@ export async function payoffValuerOf({ contracts, address, asset }: PoolSource) 
     const { lotId, leaseId, letting, bookAt } = lot;
     const bare = { cost: Number(lot.costAssets), bookAt, haircutBps, discountBps, creditBps: 0, listed: undefined };
     if (letting === undefined || (await contracts.facility(address).listedLeaseOf(lotId)) !== leaseId)
-      return { ...lot, payoffValueAt: payoffValueOf(bare) };
+      return { ...lot, hasFirmRent: false, payoffValueAt: payoffValueOf(bare) };
     const { sla, efficiency } = (await contracts.leases.lease(leaseId)).terms;
     const creditBps = Number(([...sla].at(-1)?.creditBps ?? 0n) + efficiency.maxBps);
-    return { ...lot, payoffValueAt: payoffValueOf({ ...bare, creditBps, listed: letting }) };
+    const payoffValueAt = payoffValueOf({ ...bare, creditBps, listed: letting });
+    return { ...lot, hasFirmRent: letting.isFixed, payoffValueAt };
   };
 }

@@ -235,6 +235,21 @@ export const FacilitySchema = Type.Object(
           "a month of senior interest and fixed fees, which the reserve pays if rent stops; left out without senior debt",
       }),
     ),
+    callPrices: Type.Optional(
+      Type.Object(
+        {
+          pricesWad: Type.Array(Amount, {
+            description: "entry k applies once k payment dates were run, and the last one also later",
+          }),
+          drawnAssets: orNull(Amount),
+        },
+        {
+          ...strict,
+          description:
+            "the table of least call prices, if it has one: parts of what was drawn on the pledged lots, which is null until the funding has ended",
+        },
+      ),
+    ),
   },
   strict,
 );

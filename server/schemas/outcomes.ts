@@ -78,6 +78,21 @@ const DefaulterSchema = Type.Object(
   { ...strict, description: "the lessee that stops paying in the scenario Default; left out if there is none" },
 );
 
+const CallPriceSchema = Type.Object(
+  {
+    priceAssets: Amount,
+    equityAssets: Type.String({ ...Amount, description: "the part of the price that the senior tranches leave" }),
+    binding: oneOf(["Table", "Appraisal", "Claims"] as const),
+  },
+  {
+    ...strict,
+    description:
+      "for a facility with a table of call prices that can be called now, unless its lots have no fresh value: the price of a payoff, and which floor sets it",
+  },
+);
+
+export type CallPrice = Static<typeof CallPriceSchema>;
+
 export const EquityOutcomesSchema = Type.Object(
   {
     address: Address,
@@ -109,6 +124,7 @@ export const EquityOutcomesSchema = Type.Object(
           "for a callable purchase, unless they are not known: the payoffs that can be the worst for its equity, each with the facility's state then; the yield to worst is the lowest yield of these and the base case",
       }),
     ),
+    callPrice: Type.Optional(CallPriceSchema),
     defaulter: Type.Optional(DefaulterSchema),
     lateStops: Type.Optional(
       Type.Array(StopSchema, {

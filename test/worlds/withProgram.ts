@@ -45,6 +45,7 @@ export async function startWorld(
     isOlder?: boolean;
     covenants?: object;
     callableAt?: number;
+    callPricesWad?: readonly bigint[];
   } = {},
 ): Promise<RunningWorld> {
   const model = gpuModel("H100");
@@ -74,6 +75,7 @@ export async function startWorld(
     isOlder: given.isOlder,
     covenants: given.covenants,
     callableAt: given.callableAt,
+    callPricesWad: given.callPricesWad,
   });
   return { ...world, folder, rpcUrl: chain.url, provider, fleet, stop };
 }

@@ -1,8 +1,8 @@
 import { worstAt, type Endings } from "../../model/call/worst.ts";
-import { WORST_WORDS, worstStory, yieldText } from "../../model/call/worstWords.ts";
+import { addTableLimit, WORST_WORDS, worstStory, yieldText } from "../../model/call/worstWords.ts";
 import { answerOr } from "../../protocol/contracts.ts";
 import { FACILITY_STATES } from "../../protocol/deal.ts";
-import { CALLABLE_STATES, CAUTION_WORDS, isCallablePurchase } from "../../protocol/financing/cautions.ts";
+import { CALLABLE_STATES, chooseCallCaution, isCallablePurchase } from "../../protocol/financing/cautions.ts";
 import type { Facility } from "../../schemas/api.ts";
 import type { ActionContext, Plan } from "../action.ts";
 import { amount, figureText } from "../figures.ts";
@@ -42,7 +42,8 @@ export async function withYieldToWorst<Given extends Plan>(
   const endings = await endingsOf(context, address, isRaising).catch(() => undefined);
   if (endings === null) return plan;
 
-  const allShares = isRaising ? (await facility.classAt(equityIndex)).terms.targetAssets : await token.totalSupply();
+  const { terms } = await facility.classAt(equityIndex);
+  const allShares = isRaising ? terms.targetAssets : await token.totalSupply();
   const isOwnAsset = (await facility.asset()).toLowerCase() === asset.toLowerCase();
   const worst = isOwnAsset ? worstAt(endings, (assets * allShares) / shares) : undefined;
   const { title, base, unknown, notComputed } = WORST_WORDS;
@@ -57,6 +58,8 @@ export async function withYieldToWorst<Given extends Plan>(
   const unit = await unitOf(context, asset);
   const own = (all: bigint) => (all * shares + allShares / 2n) / allShares;
   const { lowest, least } = worst;
+  const hasTable = terms.scheduledWad.length > 0;
+  const story = worstStory(worst, (all) => figureText(amount(own(all), unit, 2)));
   return {
     ...plan,
     effects: [
@@ -64,7 +67,7 @@ export async function withYieldToWorst<Given extends Plan>(
       { label: base, after: yieldText(worst, worst.base) },
       { label: title, after: yieldText(worst), tone: lowest.rate < 0 ? "bad" : "warn" },
     ],
-    warnings: [...warnings, CAUTION_WORDS.Callable, worstStory(worst, (all) => figureText(amount(own(all), unit, 2)))],
+    warnings: [...warnings, chooseCallCaution(hasTable), addTableLimit(story, hasTable)],
     preview: {
       ...preview,
       yieldToWorst: {

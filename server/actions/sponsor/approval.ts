@@ -2,6 +2,7 @@ import { id } from "ethers";
 
 import { modelCallsOf } from "../../model/deal/creation.ts";
 import { symbolOf } from "../../model/dealFile.ts";
+import { demandCallPrices } from "../../older/callPrices.ts";
 import { earlyEndNotes, raiseEndOf } from "../../model/deal/raiseEnd.ts";
 import type { Role } from "../../schemas/access.ts";
 import { listableLeaseOf } from "../../protocol/financing/listing.ts";
@@ -103,6 +104,7 @@ async function facilityOnChain(
 export async function planApproval(context: ActionContext, dossier: Dossier): Promise<Plan> {
   const { account, contracts } = context;
   demandOpen(dossier);
+  await demandCallPrices(contracts, dossier.deal.callPricesBps);
   const request = await requestOf(context, dossier);
   demand(request !== undefined, "Application_NotReady", {
     en: "There is nothing to approve until the operator has named the lots and opened their leases. Ask the operator to do that.",

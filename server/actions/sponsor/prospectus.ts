@@ -1,12 +1,14 @@
 import { yieldToWorstOf } from "../../model/call/dealWorst.ts";
+import { outlineCallPrices } from "../../model/call/dealTable.ts";
 import { callAtOf, NO_CALL } from "../../model/deal/closing.ts";
 import { OWNERSHIP_WORDS } from "../../model/deal/ownership.ts";
 import { vendorTieLines, vendorTiesOf } from "../../model/deal/vendorTies.ts";
-import { amountOf, costOf, drawsOf, raisedOf } from "../../model/dealFile.ts";
+import { amountOf, costOf, drawsOf, raisedOf, type Deal } from "../../model/dealFile.ts";
 import { calendarOf, paymentAtOf } from "../../model/dealTerms.ts";
 import { budgetRowsOf } from "../../model/energy/budgetRows.ts";
 import type { EarlyExit } from "../../schemas/pool.ts";
 import { MAX_SUMMARY_LENGTH, type LegalDocument, type Prospectus } from "../../schemas/prospectus.ts";
+import { CALL_PRICE_WORDS } from "../../wording/callPrices.ts";
 import { earlyExitText } from "../../wording/earlyExit.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { printable } from "../../protocol/printable.ts";
@@ -92,6 +94,24 @@ function fitted(text: string): string {
     : letters.join("");
 }
 
+/** A risk has at most 600 characters, so a table of call prices needs several. */
+export function describeCallRisks(deal: Deal): Prospectus["risks"] {
+  const worst = yieldToWorstOf(deal)?.text.en;
+  if (worst === undefined) return [];
+  const [title, opening] = ["The sponsor may buy you out", `From month ${deal.callableMonth} it can end the deal at`];
+  const prices = outlineCallPrices(deal);
+  if (prices === undefined) return [{ title, text: `${opening} the appraised value. ${worst}` }];
+  const { inWorst, scope } = CALL_PRICE_WORDS;
+  return [
+    {
+      title,
+      text: `${opening} the greater of the appraised value and the table of call prices, which runs ${prices}. The senior tranches are repaid from that price first.`,
+    },
+    { title: "A payoff can lower the equity's yield", text: worst.replace(` ${inWorst.en}`, "") },
+    { title: "The call prices have limits", text: `${scope.en} ${inWorst.en}` },
+  ];
+}
+
 function risksOf(
   { deal, lessees, sponsor, operator, unit }: Dossier,
   earlyExit: EarlyExit | undefined,
@@ -119,11 +139,7 @@ function risksOf(
       title: "The GPUs may find only one bidder",
       text: "Once its listed lease is over and the senior tranches are repaid, a lot is auctioned at a falling price. If nobody else bids, the operator can buy it back cheaply.",
     },
-    deal.ownership === "purchase" &&
-      deal.callableMonth !== undefined && {
-        title: "The sponsor may buy you out",
-        text: `From month ${deal.callableMonth} it can end the deal at the appraised value. ${yieldToWorstOf(deal)!.text.en}`,
-      },
+    ...describeCallRisks(deal),
     deal.callableMonth === undefined && { title: "There is no call date", text: NO_CALL.en },
     deal.leases.some(({ pricing }) => pricing === "Metered") && {
       title: "Rent follows use",

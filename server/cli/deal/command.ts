@@ -4,6 +4,7 @@ import { Command, Option } from "commander";
 
 import { codeOf, Failure, messageOf } from "../../base/failure.ts";
 import { unreadableText } from "../../base/unreadable.ts";
+import { checkCallPrices } from "../../model/call/dealTable.ts";
 import { staleWarningsOf } from "../../model/deal/assumptions.ts";
 import { dayOf } from "../../model/deal/dates.ts";
 import { DEAL_SCHEMA } from "../../model/deal/fields.ts";
@@ -13,12 +14,14 @@ import { faultText } from "../../model/dealFigures.ts";
 import { facilitySizeWarnings } from "../../wording/facilitySize.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { jsonText, plainLines } from "../printer.ts";
+import { writeCallPrices } from "./callPrices.ts";
 import { readDealJson } from "./dealJson.ts";
 import { reportCommand } from "./report.ts";
 
 interface Flags {
   readonly template?: boolean;
   readonly schema?: boolean;
+  readonly callPrices?: boolean;
   readonly json?: boolean;
 }
 
@@ -29,19 +32,28 @@ export function dealCommand(): Command {
     .argument("[file]", "the file to check or to write; a template or schema without one is printed")
     .addOption(new Option("--template", "write a simple deal to start from").conflicts(["schema", "check"]))
     .addOption(new Option("--schema", "write the JSON Schema, for an editor").conflicts("check"))
+    .addOption(
+      new Option(
+        "--call-prices",
+        "write the proposed table of call prices into the file, in place of any other",
+      ).conflicts(["template", "schema", "check"]),
+    )
     .option(
       "--check",
       "list all faults of the file, or show the deal as it is understood and run its base case (the default)",
     )
     .option("--json", "print the faults, the notes and the deal with all its defaults as one line of JSON")
     .addCommand(reportCommand())
-    .action((file: string | undefined, { template = false, schema = false, json = false }: Flags) => {
-      const now = new Date(Date.now());
-      if (template) write(file, dealTemplate(dayOf(Date.UTC(now.getUTCFullYear(), now.getUTCMonth() + 2) / 1000)));
-      else if (schema) write(file, DEAL_SCHEMA);
-      else if (file !== undefined) check(file, json);
-      else throw new Failure("Config_Deal", "name a deal file, or write one with: rackbond deal --template deal.json");
-    });
+    .action(
+      (file: string | undefined, { template = false, schema = false, callPrices = false, json = false }: Flags) => {
+        const now = new Date(Date.now());
+        if (template) write(file, dealTemplate(dayOf(Date.UTC(now.getUTCFullYear(), now.getUTCMonth() + 2) / 1000)));
+        else if (schema) write(file, DEAL_SCHEMA);
+        else if (file !== undefined) (callPrices ? writeCallPrices : check)(file, json);
+        else
+          throw new Failure("Config_Deal", "name a deal file, or write one with: rackbond deal --template deal.json");
+      },
+    );
 }
 
 function write(file: string | undefined, content: object): void {
@@ -69,6 +81,7 @@ function check(file: string, isJson: boolean): void {
     for (const { en } of facilitySizeWarnings(lots.length)) process.stderr.write(`Warning: ${en}\n`);
   for (const text of deal ? staleWarningsOf(deal, dayOf(Date.now() / 1000)) : [])
     process.stderr.write(`Warning: ${text}\n`);
+  for (const { en } of deal ? checkCallPrices(deal) : []) process.stderr.write(`Warning: ${en}\n`);
   const isSound = faults.length === 0;
   const lines = isSound
     ? [...summary, ...notes.map((note) => `Note: ${note}`), `${file} has no faults.`]

@@ -5,6 +5,7 @@ import { isBondCheck } from "../../protocol/bondChecks.ts";
 import { printable } from "../../protocol/printable.ts";
 import { attestationInWords } from "./attestations.ts";
 import type { Governance, OfficeCall } from "./authority.ts";
+import { warnOfAdmittedTable } from "./callPrices.ts";
 import { unsafeLendingWords } from "./lending.ts";
 import { isRecording } from "./resolution.ts";
 import { unwindingInWords, unwoundBy } from "./unwinding.ts";
@@ -35,7 +36,7 @@ export async function inWordsOf(
     if (attested !== undefined) return attested;
     const [unfrozen] = await unfrozenWarnings(governance, call);
     if (unfrozen !== undefined) return { WARNING: unfrozen.en };
-    const unsafe = await unsafeLendingWords(governance, call);
+    const unsafe = (await unsafeLendingWords(governance, call)) ?? (await warnOfAdmittedTable(governance, call));
     if (unsafe !== undefined) return { WARNING: unsafe };
     let clauses = await clausesOf(governance, call, models);
     // A model outside the catalogue appears as its hash. Only then are the registry's events searched for its name.

@@ -14,6 +14,7 @@ import { demandConsent, isAtTerminal } from "../asking.ts";
 import { deviceLists, type ListSources } from "../deviceLists.ts";
 import { attestationWarnings } from "./attestations.ts";
 import { accessOf, holdersOf, proposalId, type Governance, type OfficeCall } from "./authority.ts";
+import { demandSafeCallPrices } from "./callPrices.ts";
 import { inWordsOf } from "./inWords.ts";
 import { demandSafeLending, lendingCallWarnings } from "./lending.ts";
 import { markdownWarnings } from "./markdown.ts";
@@ -65,6 +66,7 @@ export async function simulate(governance: Governance, from: string, transaction
     if (!isBondCheck(governance.deployment.addresses, act) && !isRecording(governance, act))
       await checkAct(governance, from, act);
     await demandSafeLending(governance, act);
+    await demandSafeCallPrices(governance, act);
   }
   await checkEffects(
     governance,

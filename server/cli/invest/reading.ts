@@ -118,7 +118,8 @@ async function worstLine(api: ApiClient, facility: Facility, priceWad = 0n): Pro
   const shares = BigInt(classes.at(-1)![state === "Raising" ? "targetAssets" : "totalShares"]);
   const endings = await api.request<Endings>("GET", `v1/facilities/${address}/outcomes`).catch(() => undefined);
   const worst = worstAt(endings, (shares * priceWad) / WAD);
-  return (worst ? worstText(worst, (assets) => money(assets, { symbol, decimalCount })) : WORST_WORDS.notComputed).en;
+  if (worst === undefined) return WORST_WORDS.notComputed.en;
+  return worstText(worst, (assets) => money(assets, { symbol, decimalCount }), facility.callPrices !== undefined).en;
 }
 
 async function facilities(api: ApiClient): Promise<VerbResult> {

@@ -40,7 +40,7 @@ export function yieldToWorstOf(deal: Deal, start?: Start): YieldToWorst | undefi
     stake: whole(worst.priceAssets),
     base: reportOf(worst.base),
     least: reportOf(worst.least),
-    text: worstText(worst, (assets) => wholeText(whole(assets), deal.currency?.code)),
+    text: worstText(worst, (assets) => wholeText(whole(assets), deal.currency?.code), deal.callPricesBps !== undefined),
   };
 }
 
@@ -71,7 +71,8 @@ function lotOf({ deal, leases, fundedAt }: Start, index: number): CallableLot {
     creditBps: Math.max(0, ...(plan?.lease.sla ?? []).map(({ creditBps }) => creditBps)),
     listed: letting?.isFixed === true ? letting : undefined,
   });
-  const hardware = { lotId: String(index), lessee: plan?.lease.lessee, bookAt, payoffValueAt };
+  const hasFirmRent = letting?.isFixed === true;
+  const hardware = { lotId: String(index), lessee: plan?.lease.lessee, bookAt, payoffValueAt, hasFirmRent };
   if (plan === undefined || letting === undefined)
     return { ...hardware, rents: [], leasedUntilAt: nowAt, optionAssets: 0n };
   // A metered rent differs from month to month, so only its times come from `leaseRents`.

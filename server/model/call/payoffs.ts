@@ -12,9 +12,14 @@ import type { PayoffValue } from "./payoffValue.ts";
 //
 // A cash trap from now on delays every payment and saves no interest, so it lowers the yield most. Early amortisation
 // lowers the price's floor, and saves the least interest if it comes last.
+//
+// A table of call prices counts only on lots with firm rent. The operator can take any other lot below the table, by a
+// casualty release or an auction, and stop its rent without a default.
 
 export interface CallableLot extends LotAhead {
   readonly payoffValueAt: PayoffValue;
+  /** It has a listed take-or-pay lease. */
+  readonly hasFirmRent: boolean;
 }
 
 /** The payoffs that can be the worst at some price of the equity, the lowest sum first. All rent is paid as agreed. */
@@ -30,10 +35,10 @@ export function cheapestPayoffs(
   // Every purchase has terms, but a replay of its events does not say so.
   const terms = { ...facility.terms, ownership: "purchase", paysSurplus: true } as const;
   const open = () => openRunOff({ ...facility, terms }, bidFor, nowAt, paidAssets);
-  const valueOf = poolValuer(lots);
+  const priceOf = createPricer(lots);
   /** The payoffs before the next date, and those after it if it amortises early. */
   const tried = (run: RunOff) =>
-    [run, ...(mayAmortise(run) ? [amortisedOnce(run)] : [])].flatMap((one) => payoffsBeforeNextDate(one, valueOf));
+    [run, ...(mayAmortise(run) ? [amortisedOnce(run)] : [])].flatMap((one) => payoffsBeforeNextDate(one, priceOf));
 
   const payoffs: Payoff[] = [];
   for (const breach of ["none", "trap", "amortisation"]) {
@@ -76,15 +81,18 @@ function copyOf(run: RunOff): RunOff {
   return { ...run, facility: cloneFacility(run.facility), salesAt: new Map(run.salesAt) };
 }
 
-/** Values the pledged lots. All runs ask for the same times, so each is computed once. */
-function poolValuer(lots: readonly CallableLot[]) {
+/** Prices a payoff of the pledged lots. All runs ask for the same times, so each value is computed once. */
+function createPricer(lots: readonly CallableLot[]) {
+  const firmIds = new Set(lots.filter(({ hasFirmRent }) => hasFirmRent).map(({ lotId }) => lotId));
   const known = new Map<string, number[]>();
   return (facility: Facility, timeAt: bigint, invoicedUntilAt: bigint): bigint => {
     const key = `${timeAt} ${invoicedUntilAt}`;
     const values = known.get(key) ?? lots.map((lot) => lot.payoffValueAt(timeAt, invoicedUntilAt));
     known.set(key, values);
     const pledged = values.filter((_, place) => facility.lots.has(lots[place]!.lotId));
-    return BigInt(Math.floor(pledged.reduce((total, value) => total + value, 0)));
+    const valueAssets = BigInt(Math.floor(pledged.reduce((total, value) => total + value, 0)));
+    const firmLots = new Map([...facility.lots].filter(([lotId]) => firmIds.has(lotId)));
+    return redemptionPrice({ ...facility, lots: firmLots }, timeAt, valueAssets);
   };
 }
 
@@ -104,7 +112,7 @@ function amortisedOnce(run: RunOff): RunOff {
  * The equity's part of a payoff falls as interest accrues and the lots age, until an invoice or a date changes it. So a
  * payoff is tried at the last moment before each of these. The rent of a period that is not invoiced goes to the operator.
  */
-function payoffsBeforeNextDate(run: RunOff, valueOf: ReturnType<typeof poolValuer>): Payoff[] {
+function payoffsBeforeNextDate(run: RunOff, priceOf: ReturnType<typeof createPricer>): Payoff[] {
   const { facility } = run;
   const { state } = facility;
   const [fromAt, untilAt] = [max(run.nowAt, facility.terms.callableAt), nextDateAt(run) - 1n];
@@ -115,7 +123,7 @@ function payoffsBeforeNextDate(run: RunOff, valueOf: ReturnType<typeof poolValue
   return [...new Set([...invoicesAt.filter((at) => at >= fromAt), untilAt])].map((payoffAt) => {
     const invoicedUntilAt = max(run.usedUntilAt, payoffAt - INVOICE_SEC - 1n);
     const invoiced = ended.filter(({ periodEndAt = 0n }) => periodEndAt <= invoicedUntilAt);
-    const priceAssets = redemptionPrice(facility, payoffAt, valueOf(facility, payoffAt, invoicedUntilAt));
+    const priceAssets = priceOf(facility, payoffAt, invoicedUntilAt);
     // Once it is priced, a payoff reads neither the lots nor past rent, which are costly to copy.
     const called = cloneFacility({ ...facility, lots: new Map(), drawnAssets: new Map(), rents: [] });
     redeem(called, payoffAt, priceAssets);

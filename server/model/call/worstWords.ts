@@ -1,3 +1,4 @@
+import { CALL_PRICE_WORDS } from "../../wording/callPrices.ts";
 import { dayText } from "../risk/figureWords.ts";
 import type { Bilingual } from "../risk/reportData.ts";
 import { endingLossBps, type Ending, type Worst } from "./worst.ts";
@@ -61,10 +62,17 @@ export function worstStory({ priceAssets, base, lowest, least }: Worst, money: M
 }
 
 /** Both yields and the story. */
-export function worstText(worst: Worst, money: Money): Bilingual {
+export function worstText(worst: Worst, money: Money, hasTable = false): Bilingual {
   const [lowest, base, story] = [yieldText(worst), yieldText(worst, worst.base), worstStory(worst, money)];
-  return {
+  const text = {
     en: `With all rent paid, the equity's yield to worst is ${lowest.en}, against ${base.en} in the base case. ${story.en} A default, or a cash trap that ends in an auction, can yield less.`,
     ja: `賃料が全額支払われる場合、劣後持分の最低利回りは${lowest.ja}（基本シナリオでは${base.ja}）です。${story.ja}債務不履行や、オークションまで続く資金留保があれば、さらに下回ることがあります。`,
   };
+  return addTableLimit(text, hasTable);
+}
+
+/** Adds how far the figure relies on a table of call prices, if there is one. */
+export function addTableLimit(text: Bilingual, hasTable: boolean): Bilingual {
+  const { en, ja } = CALL_PRICE_WORDS.inWorst;
+  return hasTable ? { en: `${text.en} ${en}`, ja: text.ja + ja } : text;
 }

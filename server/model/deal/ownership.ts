@@ -39,6 +39,7 @@ export function withoutOwner(json: unknown): object {
 export function ownershipNotesOf({
   ownership,
   callableMonth,
+  callPricesBps,
   fees,
   residual,
   covenants,
@@ -51,7 +52,9 @@ export function ownershipNotesOf({
     ownership === "loan" &&
       callableMonth === undefined &&
       "The loan has no call date, so it can never be paid off early or refinanced. Set callableMonth.",
-    ownership === "purchase" && callableMonth !== undefined && buyOutNote({ callableMonth }),
+    ownership === "purchase" &&
+      callableMonth !== undefined &&
+      buyOutNote({ callableMonth, ...(callPricesBps && { callPricesBps }) }),
     ownership === "loan" &&
       assetsOf(residual.target) > assetsOf("1") &&
       "The lots stay pledged until the equity is repaid too, and can be sold for it. Leave the equity out, so that it is one token.",
@@ -69,6 +72,8 @@ export function ownershipNotesOf({
 }
 
 /** The risk of a purchase's call date, and its remedy. */
-export function buyOutNote({ callableMonth }: Pick<Deal, "callableMonth">): string {
+export function buyOutNote({ callableMonth, callPricesBps }: Pick<Deal, "callableMonth" | "callPricesBps">): string {
+  if (callPricesBps !== undefined)
+    return `From month ${callableMonth} the sponsor can buy the investors out at the greater of the appraised value and the table of call prices: see the yield to worst. No vault may hold this equity.`;
   return `From month ${callableMonth} the sponsor can buy the investors out at the appraised value, which can be far less than their rent and hardware would bring: see the yield to worst. Leave callableMonth out, unless the equity's holders control the sponsor.`;
 }

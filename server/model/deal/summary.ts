@@ -1,6 +1,7 @@
 import { gradeName } from "../../wording/ratingScale.ts";
 import { MONTH_HOURS } from "../../protocol/hardware/gpuModels.ts";
 import { counted } from "../../protocol/plural.ts";
+import { summariseCallPrices } from "../call/dealTable.ts";
 import { assetsOf } from "../dealFigures.ts";
 import { amountOf, drawsOf, optionRentOf, periodCountOf } from "../dealFile.ts";
 import { levelPayment } from "../schedule.ts";
@@ -54,6 +55,7 @@ export function summaryLines(resolved: Resolved): string[] {
     ownPolicyWords(deal.policy)?.en,
     ...vendorTieLines(deal),
     ...closingLines(deal),
+    ...summariseCallPrices(deal),
   );
 }
 

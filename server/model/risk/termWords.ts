@@ -13,6 +13,7 @@ import { dayText, shareText, signOf, wholeText } from "./figureWords.ts";
 import { assumedSubjectsOf, PLACES, type Mark } from "./marks.ts";
 import type { Policy } from "./reportData.ts";
 import { LOT_BOND_BPS } from "./valueInputs.ts";
+import { outlineCallPrices } from "../call/dealTable.ts";
 
 // A deal's terms and assumptions in words, as rows of a subject and a text.
 
@@ -58,6 +59,7 @@ export function termRows(deal: Deal, mark: Mark): string[][] {
   const { reserve, covenants, callableMonth, anticipatedRepaymentMonth } = deal;
   const money = moneyOf(deal);
   const count = periodCountOf(deal);
+  const callPrices = outlineCallPrices(deal);
   const times = (bps: number) => coverLimitText(bps, "ascii");
   const ruled = (key: keyof Deal["covenants"]) => mark(`/covenants/${key}`);
   return [
@@ -66,6 +68,7 @@ export function termRows(deal: Deal, mark: Mark): string[][] {
       `Funded on ${deal.startOn}`,
       `${counted(count, "payment date")}${mark(...PLACES.dates)} from ${dayText(paymentAtOf(deal, 0))} to ${dayText(paymentAtOf(deal, count - 1))}`,
       callableMonth !== undefined && `callable after ${counted(callableMonth, "month")}`,
+      callPrices !== undefined && `least call price ${callPrices}`,
       anticipatedRepaymentMonth !== undefined && `full cash sweep after ${counted(anticipatedRepaymentMonth, "month")}`,
     ),
     ...deal.classes.map((_, index) => classRow(deal, index, mark)),

@@ -71,13 +71,18 @@ export function isCallablePurchase({ state, ownership, callableAt, paidOffAt, un
 }
 
 /** The caution for such a facility, in the form of the others. */
-export function callCautions(facility: Callable) {
-  return isCallablePurchase(facility) ? [{ code: "Callable", text: CAUTION_WORDS.Callable.en } as const] : [];
+export function callCautions(facility: Callable & { readonly callPrices?: object }) {
+  const words = chooseCallCaution(facility.callPrices !== undefined);
+  return isCallablePurchase(facility) ? [{ code: "Callable", text: words.en, words } as const] : [];
+}
+
+export function chooseCallCaution(hasTable: boolean) {
+  return CAUTION_WORDS[hasTable ? "CallableAtTable" : "Callable"];
 }
 
 /** What each caution means for a holder. */
 export const CAUTION_WORDS: Record<
-  Caution | RuleCaution | "PlantedLease" | "Callable",
+  Caution | RuleCaution | "PlantedLease" | "Callable" | "CallableAtTable",
   Readonly<Record<"en" | "ja", string>>
 > = {
   PlantedLease: {
@@ -87,6 +92,10 @@ export const CAUTION_WORDS: Record<
   Callable: {
     en: "From the call date, the sponsor can buy the equity out. A staged breach or a lapsed rating lowers that price, and can take the equity's whole profit although all rent is paid. Unless you control the sponsor, judge the equity by its yield to worst.",
     ja: "期限前償還の開始日以降、スポンサーは劣後持分を買い取れます。意図的なコベナンツ違反や格付けの失効でその価格は下がり、賃料が全額支払われても劣後持分の利益がすべて失われることがあります。スポンサーを支配していない場合は、最低利回りで判断してください。",
+  },
+  CallableAtTable: {
+    en: "From the call date, the sponsor can buy the equity out, by paying the facility at least the price in its table of call prices. The table does not bind a casualty release, an auction or a listed purchase option, and does not protect rent by the hour. Unless you control the sponsor, judge the equity by its yield to worst.",
+    ja: "期限前償還の開始日以降、スポンサーは償還価格表の価格以上を案件に支払って、劣後持分を買い取れます。この表は、滅失ロットの精算、オークション、対象リースの購入オプションには適用されず、従量制の賃料も保護しません。スポンサーを支配していない場合は、最低利回りで判断してください。",
   },
   OlderContracts: {
     en: "This facility runs on older contracts, which have known errors and cannot be changed. Its sponsor, an operator or a lessee can use them to take collateral or cash that should repay the holders, for example by letting a pledged lot to a friend for nothing. Loans against its shares can be liquidated far below their value. A holder has to trust these parties.",

@@ -15,6 +15,8 @@ export interface Books {
   /** `escrow` is money that was raised and not yet drawn; `drawn` is what the sponsor drew. */
   escrow: bigint;
   drawn: bigint;
+  /** By lot: what was drawn on it, also if it has left. */
+  drawnByLot: Map<string, bigint>;
   collections: bigint;
   /** The principal account, which is part of the collections. */
   principal: bigint;
@@ -71,6 +73,7 @@ export function booksFrom<Event extends Row>(
     paymentCount: 0,
     escrow: 0n,
     drawn: 0n,
+    drawnByLot: new Map(),
     trapped: 0n,
     covers: [],
     interestDue: new Map(),
@@ -120,7 +123,8 @@ const BOOKINGS: Bookings = {
   Refunded(books, { assets }) {
     books.escrow -= BigInt(assets);
   },
-  Drawn(books, { assets, escrowAssets }) {
+  Drawn(books, { lotId, assets, escrowAssets }) {
+    books.drawnByLot.set(lotId, (books.drawnByLot.get(lotId) ?? 0n) + BigInt(assets));
     books.drawn += BigInt(assets);
     books.escrow = BigInt(escrowAssets);
   },

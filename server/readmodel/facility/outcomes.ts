@@ -3,6 +3,7 @@ import { LRUCache } from "lru-cache";
 import { atMost } from "../../chain/atMost.ts";
 import type { BlockRow } from "../../chain/events.ts";
 import { cheapestPayoffs } from "../../model/call/payoffs.ts";
+import { readCallPrice } from "../../model/call/priceNow.ts";
 import { basePaymentsFrom, largestLesseeOf, paidToEquity } from "../../model/equityOutcomes.ts";
 import * as model from "../../model/facility.ts";
 import { limitOf } from "../../model/financing/advance.ts";
@@ -11,13 +12,14 @@ import { isHourly, payoffValuerOf, readLot, startNow, type ReadLot } from "../..
 import { forecastOf, stopsFrom, type LeavableLot } from "../../model/rentStops.ts";
 import { replayFor } from "../../older/replay.ts";
 import { max } from "../../protocol/bigints.ts";
-import type { Contracts } from "../../protocol/contracts.ts";
+import { answerOrRefusal, type Contracts } from "../../protocol/contracts.ts";
 import { rateRayOf } from "../../protocol/currencies.ts";
 import { PAYING_STATES } from "../../protocol/deal.ts";
 import type { EventArgs } from "../../protocol/eventJson.ts";
 import { isCallablePurchase } from "../../protocol/financing/cautions.ts";
+import { Refusal } from "../../protocol/refusal.ts";
 import type { Lease } from "../../schemas/leases.ts";
-import type { Defaulter, EquityOutcomes } from "../../schemas/outcomes.ts";
+import type { CallPrice, Defaulter, EquityOutcomes } from "../../schemas/outcomes.ts";
 import { pastMetersOf } from "../telemetry/pastMeters.ts";
 import type { Tokens } from "../tokens.ts";
 import type { InView } from "../views.ts";
@@ -88,10 +90,12 @@ async function outcomesOf(view: InView, contracts: Contracts, stored: Stored): P
   const isLoan = facility.ownership === "loan";
   const forecast = forecastOf(books, lots, head.time, paidAssets, isLoan);
   const defaulter = await defaulterOf(facts, lots);
+  const callPrice = await findCallPrice(facts);
   const answer = {
     ...none,
     ...forecast,
     ...(defaulter && { defaulter }),
+    ...(callPrice && { callPrice }),
     ...(late && { lateStops: stopsFrom(late, lots, lateAt, isLoan) }),
     ...(late && !isLoan && { lateBasePayments: basePaymentsFrom(late, lots, lateAt) }),
   };
@@ -99,6 +103,16 @@ async function outcomesOf(view: InView, contracts: Contracts, stored: Stored): P
   if (!isCallablePurchase(facility) || !lots.every(isRentKnown)) return answer;
   const valued = await atMost(AT_ONCE, lots, await payoffValuerOf(source));
   return { ...answer, payoffs: cheapestPayoffs(books, valued, head.time, paidAssets) };
+}
+
+async function findCallPrice({ contracts, facility, nowAt }: RentFacts): Promise<CallPrice | undefined> {
+  const { address, state, callPrices, callableAt, lotIds } = facility;
+  const isOpen = PAYING_STATES.includes(state) && state !== "Enforcement" && lotIds.length > 0;
+  if (callPrices === undefined || !isOpen || callableAt === null || nowAt < BigInt(callableAt)) return undefined;
+  const price = await answerOrRefusal(readCallPrice(contracts, address, lotIds.map(BigInt), nowAt));
+  if (price instanceof Refusal) return undefined;
+  const { priceAssets, classAssets, binding } = price;
+  return { priceAssets: String(priceAssets), equityAssets: String(classAssets.at(-1)), binding };
 }
 
 async function defaulterOf({ contracts, unpaid, nowAt }: RentFacts, lots: ReadLot[]): Promise<Defaulter | undefined> {

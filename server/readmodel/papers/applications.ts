@@ -1,8 +1,11 @@
 import { AbiCoder } from "ethers";
 
 import { eventSql } from "../../chain/eventFields.ts";
+import type { BlockRow } from "../../chain/events.ts";
 import { checkApplication, dealIn, rulesOf } from "../../model/deal/application.ts";
 import { symbolOf } from "../../model/dealFile.ts";
+import { demandCallPrices } from "../../older/callPrices.ts";
+import type { Contracts } from "../../protocol/contracts.ts";
 import {
   DEAL_RULES,
   type Application,
@@ -39,7 +42,10 @@ const HAS_STATE = {
 };
 
 /** Sponsors' applications. The deal and its parties never change: another deal is another application. */
-export function applicationSources({ store, deployment }: Pick<FactsOptions, "store" | "deployment">) {
+export function applicationSources(
+  { store, deployment, provider }: Pick<FactsOptions, "store" | "deployment" | "provider">,
+  contractsAfter: (block: Pick<BlockRow, "hash">) => Contracts,
+) {
   const view = viewsOf(store);
 
   const application = async (applicationId: bigint): Promise<Application | undefined> => {
@@ -97,8 +103,11 @@ export function applicationSources({ store, deployment }: Pick<FactsOptions, "st
 
     /** Stores an application. If the same one is open already, that is returned. */
     async putApplication(sponsor: string, given: NewApplication): Promise<Application> {
-      const { time } = await view(({ head }) => Promise.resolve(head));
+      const { time, hash } = await view(({ head }) => Promise.resolve(head));
       const deal = checkApplication(given, time);
+      const readCode = (address: string) => provider.send("eth_getCode", [address, "latest"]) as Promise<string>;
+      if (deal.callPricesBps !== undefined)
+        await demandCallPrices(contractsAfter({ hash }), deal.callPricesBps, readCode);
       const content = JSON.stringify({ ...given, deal: given.deal.toWellFormed(), dealRules: DEAL_RULES });
       const applicationId = await store.transaction(async (tx) => {
         await tx.query("select pg_advisory_xact_lock(hashtextextended('applications', 0))");

@@ -143,6 +143,7 @@ describe("the yield and the loss that a preview names", () => {
       "facility.isPurchase": true,
       "facility.classCount": 2n,
       "facility.classToken": at("equity"),
+      "facility.classAt": { terms: { scheduledWad: [] } },
       "facility.state": stateOf("Performing"),
       "facility.asset": at("asset"),
     };

@@ -1,14 +1,18 @@
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 
 import { expect } from "chai";
 
 import { callWarnings } from "../../../server/actions/sponsor/platform.ts";
+import { describeCallRisks } from "../../../server/actions/sponsor/prospectus.ts";
+import { proposeCallPrices } from "../../../server/model/call/callPrices.ts";
 import { yieldToWorstOf } from "../../../server/model/call/dealWorst.ts";
 import { worstOf } from "../../../server/model/call/worst.ts";
 import { yieldText } from "../../../server/model/call/worstWords.ts";
 import { reviewOf } from "../../../server/model/deal/review.ts";
 import { creditReport } from "../../../server/model/risk/report.ts";
 import { reportBooklet } from "../../../server/model/risk/reportBooklet.ts";
+import { markOf } from "../../../server/model/risk/marks.ts";
+import { termRows } from "../../../server/model/risk/termWords.ts";
 import { YEAR_SEC } from "../../../server/protocol/seconds.ts";
 
 describe("the yield to worst", () => {
@@ -27,6 +31,28 @@ describe("the yield to worst", () => {
     expect(JSON.stringify(tables)).to.match(/"18\.\d\d %; 1\.\d\d % to worst"/);
     for (const shown of [summary.at(-1), JSON.stringify(tables), callWarnings(deal!)[0]!.en])
       expect(shown).to.contain(text.en);
+  });
+
+  it("counts a table of call prices under take-or-pay rent, and not under rent by the hour", () => {
+    const yieldsOf = (name: string) => {
+      const deal = reviewOf(JSON.parse(readFileSync(`simulate/deals/${name}.json`, "utf8"))).deal!;
+      return [yieldToWorstOf(deal)!, yieldToWorstOf({ ...deal, callPricesBps: proposeCallPrices(deal) })!] as const;
+    };
+    const [[firm, firmTabled], [hourly, hourlyTabled]] = [yieldsOf("xai-2026"), yieldsOf("crusoe-2023")];
+    expect(firmTabled.yield).to.be.above(firm.yield + 0.05);
+    expect(hourlyTabled.least).to.deep.equal(hourly.least);
+    expect(hourlyTabled.text.en).to.contain("only on lots with a listed take-or-pay lease");
+  });
+
+  it("comes with the table in the report's terms, and in risks that fit a prospectus", () => {
+    for (const name of readdirSync("simulate/deals")) {
+      const plain = reviewOf(JSON.parse(readFileSync(`simulate/deals/${name}`, "utf8"))).deal!;
+      const deal = { ...plain, callPricesBps: proposeCallPrices(plain) };
+      const texts = describeCallRisks(deal).map(({ text }) => text);
+      expect(Math.max(...texts.map(({ length }) => length)), name).to.be.at.most(600);
+      expect(texts.join()).to.match(/runs from [\d.]+% of the draws.*yield to worst is.*does not bind a casualty/);
+      expect(termRows(deal, markOf(undefined)).join()).to.match(/least call price from [\d.]+% of the draws/);
+    }
   });
 
   it("is not shown for a loan, or without a call date", () => {

@@ -13,6 +13,7 @@ import { OrdersPart } from "./trade/OrdersPart.tsx";
 import { OwnOrders } from "./trade/OwnOrders.tsx";
 import { BuyPanel } from "./actions/BuyPanel.tsx";
 import { OwnShares } from "./actions/OwnShares.tsx";
+import { CallPricesPart } from "./CallPricesPart.tsx";
 import { ClassesSection } from "./ClassesSection.tsx";
 import { CodeFigures } from "./CodeFigures.tsx";
 import { ComingPayments, EXAMPLE_AMOUNT } from "./coming/ComingPayments.tsx";
@@ -84,6 +85,7 @@ function Overview({ facts }: { facts: Facts }) {
         <div>
           {state === "Raising" && <ListingSection facts={facts} />}
           <OrdersPart facts={facts} of={of} />
+          <CallPricesPart facility={facility} isOpen={of.kind !== "Senior"} />
           {facility.unwoundAt === null && (
             <Fold id="assumptions" title={words.folds.risks} isSection>
               {offered.length > 0 && <Assumptions facts={facts} of={offered.includes(of) ? of : offered[0]!} />}

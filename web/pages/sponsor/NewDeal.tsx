@@ -1,5 +1,6 @@
 import { Alert, Button, Group, NativeSelect, SimpleGrid, Stack, Text, Textarea, TextInput } from "@mantine/core";
 import { useMemo, useState } from "react";
+import { writeTableInto } from "../../../server/model/deal/callPricesField.ts";
 import type { CurrencyCode } from "../../../server/model/deal/markets.ts";
 import { OWNERSHIP_WORDS } from "../../../server/model/deal/ownership.ts";
 import { FileChooser } from "../../components/FileChooser.tsx";
@@ -12,8 +13,19 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { saveFile } from "../../save.ts";
 import { useDealSentence } from "../../signs.tsx";
 import { useAttempt } from "../../action/useAttempt.ts";
+import { CallPriceNotes } from "./CallPriceNotes.tsx";
 import { inCurrency } from "./currencySwitch.ts";
-import { CHOICES, fileText, firstTyped, GROUPS, readText, textOf, typedOf, type Typed } from "./dealText.ts";
+import {
+  CHOICES,
+  fileText,
+  firstTyped,
+  GROUPS,
+  isCallable,
+  readText,
+  textOf,
+  typedOf,
+  type Typed,
+} from "./dealText.ts";
 import { SimulationPart } from "./SimulationPart.tsx";
 import { sponsorWords } from "./sponsorWords.ts";
 import { SubmitPart } from "./SubmitPart.tsx";
@@ -30,7 +42,7 @@ export function NewDeal({ startOn }: { startOn: string }) {
   const [typed, setTyped] = useState(() => firstTyped(startOn));
   const [file, setFile] = useState<string>();
   const { attempt, failure } = useAttempt();
-  const text = file ?? textOf(typed);
+  const text = useMemo(() => file ?? textOf(typed), [file, typed]);
   const { deal, faults, summary, notes, yieldToWorst } = useMemo(() => readText(text), [text]);
   const asTyped = useMemo(() => (file === undefined ? undefined : typedOf(file)), [file]);
   const toggle = () => {
@@ -68,6 +80,14 @@ export function NewDeal({ startOn }: { startOn: string }) {
           )}
           {deal?.ownership && <Text size="sm">{OWNERSHIP_WORDS[deal.ownership][language]}</Text>}
           {yieldToWorst && <Warning>{sentence(yieldToWorst.text[language])}</Warning>}
+          {deal !== undefined && (
+            <CallPriceNotes
+              deal={deal}
+              onWrite={(table) =>
+                file === undefined ? setTyped({ ...typed, callPrices: "table" }) : setFile(writeTableInto(file, table))
+              }
+            />
+          )}
           {notes.map((note, index) => (
             <Warning key={index} lang="en">
               {english(note)}
@@ -115,8 +135,10 @@ function DealForm({ typed, onChange }: { typed: Typed; onChange: (typed: Typed) 
     ...words.frequencies,
     ...words.calendars,
     ...words.costPayers,
+    ...words.callPrices,
   };
   const isForeign = typed.currency !== "USD";
+  const isHidden: Partial<Record<keyof Typed, boolean>> = { perDollar: !isForeign, callPrices: !isCallable(typed) };
   const fieldOf = (name: keyof Typed) => {
     const data = CHOICES[name]?.map((value) => ({ value, label: labels[value] ?? value }));
     const input = {
@@ -136,7 +158,7 @@ function DealForm({ typed, onChange }: { typed: Typed; onChange: (typed: Typed) 
     <Group key={group} role="group" aria-label={words.groups[group]} align="flex-start" pt="lg" pb="xs" style={RULED}>
       <h3 style={{ width: 190 }}>{words.groups[group]}</h3>
       <SimpleGrid cols={{ base: 1, xs: 2, md: 3 }} flex="1 1 36rem" miw={0}>
-        {GROUPS[group].filter((name) => isForeign || name !== "perDollar").map(fieldOf)}
+        {GROUPS[group].filter((name) => isHidden[name] !== true).map(fieldOf)}
       </SimpleGrid>
       {group === "deal" && isForeign && <small>{words.converted}</small>}
     </Group>

@@ -1,6 +1,8 @@
+import { proposeCallPrices } from "../../../server/model/call/callPrices.ts";
 import { SAFE_FLOOR_BPS } from "../../../server/model/deal/exposures.ts";
 import { EXTRA_MONTHS } from "../../../server/model/deal/letting.ts";
 import { parseWithRepeats } from "../../../server/model/deal/repeats.ts";
+import { resolveDeal } from "../../../server/model/deal/resolve.ts";
 import { reviewOf, type Review } from "../../../server/model/deal/review.ts";
 import { dealTemplate } from "../../../server/model/deal/template.ts";
 import { faultText } from "../../../server/model/dealFigures.ts";
@@ -23,6 +25,7 @@ export const CHOICES: Partial<Record<keyof Typed, readonly string[]>> = {
   currency: ["USD", "EUR", "JPY"],
   model: GPU_CATALOGUE.map(({ name }) => name),
   costPayer: ["operator", "lessee"],
+  callPrices: ["appraisal", "table"],
   paymentFrequency: ["monthly", "quarterly", "half-yearly"],
   calendar: ["US", "TARGET", "JP", "weekends", "none"],
 };
@@ -32,7 +35,7 @@ export const GROUPS = {
   deal: ["title", "ownership", "currency", "perDollar", "start", "termMonths"],
   hardware: ["model", "gpus", "country", "cost"],
   lease: ["rentPerGpuHour", "freeMonths", "stepDownPerYear", "dueDays", "costPayer"],
-  debt: ["principal", "coupon", "paymentFrequency", "calendar", "callableMonth"],
+  debt: ["principal", "coupon", "paymentFrequency", "calendar", "callableMonth", "callPrices"],
   protection: ["reserveMonths", "minDscr"],
 } as const satisfies Record<string, readonly (keyof Typed)[]>;
 
@@ -68,11 +71,29 @@ function typedIn(json: unknown) {
     currency: at("currency/code", at("currency")),
     perDollar: at("currency/perDollar", "1"),
     calendar: at("calendar", "none"),
+    callPrices: valueAt("callPricesBps") === undefined ? "appraisal" : "table",
     costPayer: valueAt("lots/0/lease/tripleNet") === true ? "lessee" : "operator",
   };
 }
 
+/** Whether the form's deal has an equity that a table of call prices could protect. */
+export function isCallable({ ownership, callableMonth }: Typed): boolean {
+  return ownership === "purchase" && String(callableMonth).trim() !== "";
+}
+
+/** The form's file. Its table of call prices follows every change of the other fields. */
 export function fileOf(typed: Typed): object {
+  const file = writeTerms(typed);
+  const callPricesBps = typed.callPrices === "table" && isCallable(typed) ? proposeFor(file) : undefined;
+  return { ...file, ...(callPricesBps && { callPricesBps }) };
+}
+
+function proposeFor(json: unknown): number[] | undefined {
+  const { deal, reading } = resolveDeal(json);
+  return reading.faults.length === 0 ? proposeCallPrices(deal) : undefined;
+}
+
+function writeTerms(typed: Typed): object {
   const { title, currency, start, termMonths, paymentFrequency, reserveMonths, model, gpus, country, cost } = typed;
   const { ownership, rentPerGpuHour, freeMonths, stepDownPerYear, dueDays, principal, coupon } = typed;
   const { perDollar, calendar, minDscr, callableMonth } = typed;

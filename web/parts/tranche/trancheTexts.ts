@@ -1,6 +1,6 @@
 import { allSharesOf, maturityOf, type Returns, type TrancheResult } from "../../../server/model/buying.ts";
 import { endingLossBps } from "../../../server/model/call/worst.ts";
-import { WORST_WORDS, worstStory } from "../../../server/model/call/worstWords.ts";
+import { addTableLimit, WORST_WORDS, worstStory } from "../../../server/model/call/worstWords.ts";
 import { WAD } from "../../../server/protocol/units.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { FacilityClass } from "../../../server/schemas/facilities.ts";
@@ -42,7 +42,9 @@ export function headlinesOf(facts: Facts, of: FacilityClass, returns: Returns, i
   };
   const perShare = (assets: bigint) =>
     `${priceText((assets * WAD) / allSharesOf(facility, of), language)} ${facility.assetSymbol}`;
-  const story = worst ? worstStory(worst, perShare) : WORST_WORDS.notComputed;
+  const story = worst
+    ? addTableLimit(worstStory(worst, perShare), facility.callPrices !== undefined)
+    : WORST_WORDS.notComputed;
   const [text, terms] = yieldOf(facts, of, returns);
   const note = isAsked && /\d/.test(text) ? words.atAsk(terms) : terms;
   const className = text.startsWith("−") ? "figure loss" : /^\d/.test(text) ? "figure yield" : "figure";

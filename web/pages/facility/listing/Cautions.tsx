@@ -9,11 +9,11 @@ export function Cautions({ facility }: { facility: Facility }) {
   const words = useWords(listingWords);
   const { language } = useLanguage();
   const { cautions, ruleCautions } = facility;
-  const others = [...cautions, ...ruleCautions, ...callCautions(facility)].map(({ code }) => ({
+  const others = [...cautions, ...ruleCautions].map(({ code }) => ({
     code,
     words: CAUTION_WORDS[code],
   }));
-  return [...plantingCautions(facility), ...others].map(({ code, words: text }) => (
+  return [...plantingCautions(facility), ...others, ...callCautions(facility)].map(({ code, words: text }) => (
     <Alert
       key={code}
       color={code === "OlderContracts" || code === "PlantedLease" ? "red" : "yellow"}

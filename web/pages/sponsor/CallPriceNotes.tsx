@@ -1,0 +1,35 @@
+import { Button, Group } from "@mantine/core";
+import { useMemo } from "react";
+import { proposeCallPrices } from "../../../server/model/call/callPrices.ts";
+import {
+  checkCallPrices,
+  explainUselessTable,
+  warnOfBlockedRefinancing,
+} from "../../../server/model/call/dealTable.ts";
+import type { Deal } from "../../../server/model/dealFile.ts";
+import { Warning } from "../../components/Warning.tsx";
+import { useLanguage, useWords } from "../../language.tsx";
+import { useDealSentence } from "../../signs.tsx";
+import { sponsorWords } from "./sponsorWords.ts";
+
+/** What a deal's table of call prices rules out or lacks, with a button that writes the proposed one. */
+export function CallPriceNotes({ deal, onWrite }: { deal: Deal; onWrite: (table: number[]) => void }) {
+  const words = useWords(sponsorWords);
+  const { language } = useLanguage();
+  const sentence = useDealSentence();
+  const faults = useMemo(() => checkCallPrices(deal), [deal]);
+  return (
+    <>
+      {[...warnOfBlockedRefinancing(deal), ...faults].map((text) => (
+        <Warning key={text.en}>{sentence(text[language])}</Warning>
+      ))}
+      {faults.length > 0 && explainUselessTable(deal) === undefined && (
+        <Group>
+          <Button variant="default" onClick={() => onWrite(proposeCallPrices(deal))}>
+            {words.writeCallPrices}
+          </Button>
+        </Group>
+      )}
+    </>
+  );
+}
