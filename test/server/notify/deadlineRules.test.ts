@@ -11,6 +11,7 @@ import { typedCall } from "../../../server/cli/govern/typedCall.ts";
 import { program } from "../../../server/cli/program.ts";
 import { deadlineNotices } from "../../../server/notify/deadlines.ts";
 import { SUBJECTS } from "../../../server/notify/notice.ts";
+import { buildBondCheck } from "../../../server/protocol/bondChecks.ts";
 import { credentialDuties, type CredentialFacts } from "../../../server/readmodel/deadlines/credentials.ts";
 import { days, deadlinesOf, PORTAL } from "../../../server/readmodel/deadlines/duty.ts";
 import { DEADLINE_KINDS, type Deadline } from "../../../server/schemas/deadlines.ts";
@@ -126,6 +127,21 @@ async function parse(words: string[]): Promise<void> {
 }
 
 describe("deadlines: the rules", () => {
+  it("asks nobody to execute the check of an oracle's bond by itself", () => {
+    const addresses = { asset: SPONSOR, bonds: OPERATOR };
+    const calls = [...buildBondCheck(addresses, ZeroHash), { to: OPERATOR, data: "0x12345678" }];
+    const proposals = calls.map(({ to, data }) => ({
+      operationId: data,
+      target: to,
+      callData: data,
+      state: "Ready" as const,
+      readyAt: String(NOW_AT),
+      expiresAt: String(dayAt(7)),
+    }));
+    const ready = deadlinesAt(NOW_AT, { addresses, proposals }).filter(({ kind }) => kind === "ProposalReady");
+    expect(ready.map(({ target }) => target)).to.deep.equal(["0x12345678"]);
+  });
+
   it("give every kind, under different ids and in whole sentences", () => {
     expect([...new Set(ALL.map(({ kind }) => kind))]).to.have.members([...DEADLINE_KINDS]);
     const ids = deadlinesAt(NOW_AT).map(({ deadlineId }) => deadlineId);

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 
 import { expect } from "chai";
 import { Wallet, id, parseEther } from "ethers";
@@ -143,6 +143,7 @@ describe("rackbond deploy, with the oracles' cards", function () {
     writeCards(stage.folder, files);
     const first = await change();
     expect(first.steps).to.contain("proposes the oracles");
+    expect(readFileSync(resolve(stage.folder, first.safeFile!), "utf8")).to.contain("startUnbonding");
     await succeeding("govern", "send", first.safeFile!);
     expect((await change()).safeFile).to.equal(undefined);
     const { timestamp } = (await stage.provider.getBlock("latest"))!;
