@@ -14,6 +14,7 @@ import type { Act } from "./transactions.ts";
 export function attestationWarnings(
   chain: Governance & { readonly boardsOf: BoardsOf },
   acts: readonly Act[],
+  isSentLater: boolean,
 ): Promise<Text[]> {
   const attestings = acts.flatMap((act) => (act.verb === "cancel" ? [] : (decodeAttesting(chain, act) ?? [])));
   return withVerifiedLists(chain, async ({ boardsOf }) => {
@@ -21,7 +22,7 @@ export function attestationWarnings(
     for (const { lotId } of attestings) {
       const { identityRoot } = await chain.contracts.registry.lot(lotId);
       const boards = await boardsOf(identityRoot as Hex);
-      warnings.push(...(await compareRegistration(chain, lotId, { boards })).warnings);
+      warnings.push(...(await compareRegistration(chain, lotId, { boards, isSentLater })).warnings);
     }
     return warnings;
   });

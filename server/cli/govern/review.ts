@@ -196,7 +196,11 @@ export async function review(
   from: string,
   { to, data }: OfficeCall,
   isRehearsed: boolean,
-  options: ListSources & { readonly isSending?: boolean; readonly onWarning?: (warning: string) => void } = {},
+  options: ListSources & {
+    readonly as?: string | undefined;
+    readonly isSending?: boolean;
+    readonly onWarning?: (warning: string) => void;
+  } = {},
 ) {
   const gasUnits = await simulate(governance, from, { to, data });
   const rehearsal = isRehearsed ? await rehearse(governance, from, { to, data }) : undefined;
@@ -204,7 +208,7 @@ export async function review(
   const lotIds = acts.filter(({ verb }) => verb !== "cancel").flatMap((act) => inventoriedBy(governance, act) ?? []);
   const crowded = await demandReportRoom(governance, lotIds);
   const boardsOf = deviceLists(options);
-  const vouched = await attestationWarnings({ ...governance, boardsOf }, acts);
+  const vouched = await attestationWarnings({ ...governance, boardsOf }, acts, options.as !== undefined);
   const shared = await Promise.all(
     lotIds.map((lotId) => demandNoDuplicate({ ...governance, boardsOf }, { lotId, purpose: "attest" })),
   );
