@@ -12,13 +12,16 @@ const SERIES = new RegExp(
     "A(?:2|10G?|16|30|40|[18]00|[1-6][05]00)|H(?:20|[128]00)|GH200|G?B[123]00|L(?:[24]0?|40S)|T4|V100S?|P(?:40?|100)",
     "MI\\d{2,3}[APX]?|GAUDI ?\\d",
     "(?:RTX|GTX?|RX) ?(?:PRO ?)?A?\\d{3,4}(?: ?(?:TI|SUPER|ADA|D|XTX?))*",
+    // Cards for desktops, displays and mining. A server can be called Titan too.
+    "(?<=(?:NVIDIA|GEFORCE|GTX) )TITAN|TITAN(?= (?:V|XP?|Z|RTX)\\b)|CMP ?\\d{2,3}HX|NVS ?\\d{3,4}|(?<=GEFORCE )MX ?\\d{3}",
+    "(?<=RADEON )(?:VII|RX VEGA|(?:AI )?PRO (?:VII|[RVW]X? ?\\d{3,4}))|ARC (?:PRO )?[AB]\\d{2,3}|(?<=GPU )(?:MAX|FLEX) \\d{3,4}",
     // Some drivers give the number of the circuit board, such as PG509, in place of a model.
     "(?<=(?:NVIDIA|TESLA|QUADRO) )(?!PG)[A-Z]{1,2}\\d{1,4}[A-Z]?",
   ].join("|")})\\b`,
   "g",
 );
 const BRAND = /\b(?:NVIDIA|TESLA|QUADRO|GEFORCE|RTX|[DH]GX|INSTINCT|RADEON|SXM\d?|NVL|HBM\d?E?)\b/;
-const DETAILS = /\b(?:AMD|INTEL|PCIE|OAM|VF|GPU|ACCELERATOR|MEMORY|TENSOR CORE|\d+ ?GB?)\b/g;
+const DETAILS = /\b(?:AMD|INTEL(?: R)?|DATA CENTER|PCIE|OAM|VF|GPU|ACCELERATOR|MEMORY|TENSOR CORE|\d+ ?GB?)\b/g;
 /** The driver names these SXM modules without their form. */
 const SXM = /\bSXM\d?\b|\bH100 80 ?GB HBM3\b|^NVIDIA H[28]00$/;
 /** Memory is given gross or net: a B200 has 192 or 180 GB. */

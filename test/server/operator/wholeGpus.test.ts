@@ -53,6 +53,14 @@ describe("a GPU model", () => {
     "NVIDIA A10",
     "Tesla T4",
     "NVIDIA T400 4GB",
+    "NVIDIA TITAN V|TITAN V",
+    "NVIDIA CMP 170HX",
+    "NVIDIA NVS 510",
+    "NVIDIA GeForce MX450",
+    "AMD Radeon VII",
+    "AMD Radeon PRO W7900",
+    "Intel(R) Data Center GPU Max 1550",
+    "Intel Arc A770",
   ].flatMap((line, model) => line.split("|").map((name) => ({ name, model })));
 
   it("differs from every other one, and not from its own spellings", () => {
@@ -62,7 +70,7 @@ describe("a GPU model", () => {
   });
 
   it("is not contradicted by a name that says less, or nothing", () => {
-    for (const name of ["A100", "DGX A100 640GB", "NVIDIA PG509-210", "NVIDIA Graphics Device", ""])
+    for (const name of ["A100", "DGX A100 640GB", "NVIDIA PG509-210", "NVIDIA Graphics Device", "Titan 4U", ""])
       expect(isOtherModel(name, "NVIDIA A100-SXM4-80GB"), name).to.equal(false);
   });
 
