@@ -42,7 +42,8 @@ export const SHARES_FIELD = amountField(
 /** The class with this symbol or index. Anyone can repeat a symbol, so one that several classes have is refused. */
 async function classNamed(context: ActionContext, name: string, facility?: string): Promise<ClassPlace> {
   const { facilities } = context.deployment;
-  const places = facilities.filter(({ address }) => address.toLowerCase() === (facility ?? address).toLowerCase());
+  const listed = facilities.filter(({ address }) => address.toLowerCase() === (facility ?? address).toLowerCase());
+  const places = listed.length > 0 || facility === undefined ? listed : await readUnlisted(context, facility);
   if (facility !== undefined) demand(places.length > 0, "Invest_UnknownFacility", { address: facility });
   const all = places.flatMap(classesOf);
   if (/^\d{1,19}$/.test(name)) {
@@ -60,7 +61,19 @@ async function classNamed(context: ActionContext, name: string, facility?: strin
   return found[0]!;
 }
 
-function classesOf({ address, classTokens }: PublicDeployment["facilities"][number]): ClassPlace[] {
+type Place = Pick<PublicDeployment["facilities"][number], "address" | "classTokens">;
+
+/** A facility that is newer than the deployment file, with its classes; none unless the deployment's factory has made it. */
+export async function readUnlisted({ contracts }: ActionContext, address: string): Promise<Place[]> {
+  if (!(await contracts.facilities.isFacility(address))) return [];
+  const facility = contracts.facility(address);
+  const length = Number(await facility.classCount());
+  return [
+    { address, classTokens: await Promise.all(Array.from({ length }, (_, index) => facility.classToken(index))) },
+  ];
+}
+
+function classesOf({ address, classTokens }: Place): ClassPlace[] {
   return classTokens.map((token, index) => ({ facility: address, classIndex: BigInt(index), token }));
 }
 

@@ -10,8 +10,6 @@ export const INVEST: VerbStyle = {
     Config_NoOrder: () => "Give --order with a file, or --hash with an order's hash and --api, or --all.",
     Invest_WhichFacility: (f) =>
       `There are ${f.text("facilityCount")} facilities. Name a tranche by its symbol with --class, or give --facility; invest facilities lists them.`,
-    Invest_UnknownFacility: () =>
-      "The deployment file has no such facility. Check the address, or fetch the file again.",
     Invest_WhichClass: (f) =>
       f.text("classCount") === "0"
         ? `No tranche has the symbol ${f.text("symbol")}; invest facilities lists them.`

@@ -125,7 +125,11 @@ describe("the limits of a preview for shares", () => {
     check("refuses a symbol that two tranches have", { ...two, name: "RB1-A" }, "Invest_WhichClass");
     check("refuses an index without its facility", { ...two, name: "0" }, "Invest_WhichFacility");
     check("keeps to the named facility", { ...two, name: "RB1-A", facility: at("twin") }, "copy");
-    check("refuses an unknown facility", { name: "0", facility: at("twin") }, "Invest_UnknownFacility");
+    check(
+      "refuses an unknown facility",
+      { name: "0", facility: at("twin"), "facilities.isFacility": false },
+      "Invest_UnknownFacility",
+    );
   });
 
   describe("for a lost wallet", () => {
