@@ -1,5 +1,6 @@
 import { utcText } from "../protocol/calendar.ts";
 import { printable } from "../protocol/printable.ts";
+import { checkCommand } from "../schemas/deadlineCommands.ts";
 import { isOfRole, type Deadline } from "../schemas/deadlines.ts";
 import { ROLE_WORDS } from "../wording/deadlineWords.ts";
 import { runText, type Notice, type Subject } from "./notice.ts";
@@ -54,7 +55,7 @@ const ROUTINE: readonly Subject[] = ["InvoiceDue", "RatingExpiring", "CurveExpir
 const OF_VALUE: readonly Subject[] = ["RatingExpiring", "CurveExpiring"];
 
 export function deadlineNotices(
-  deadline: Deadline,
+  given: Deadline,
   {
     api,
     account,
@@ -62,6 +63,7 @@ export function deadlineNotices(
     facilities: held = [],
   }: Pick<Watched, "api" | "account" | "roles"> & Partial<Pick<Watched, "facilities">>,
 ): Notice[] {
+  const deadline = checkCommand(given, { portal: api.href });
   const { deadlineId: id, kind, severity, role, accounts, command, actByAt, dueAt, isOverdue } = deadline;
   // A newer server can have kinds and roles that this program does not know.
   const subject = SUBJECT_OF[kind] as Subject | undefined;

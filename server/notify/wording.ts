@@ -47,7 +47,7 @@ export function alertNotice(alert: Alert, money: Money): Notice {
       );
     }
     case "BondShort": {
-      const command = ["operator", "bond", "--lot", lotId!];
+      const command = ["operator", "bond", "--lot", lotId!, "--own"];
       const text = `The performance deposit of lot ${lotId} is ${money(alert.assets ?? 0n)} short. ${runText(command)}`;
       return { ...notice("BondShort", text), task: { command, blanks: [] } };
     }
@@ -163,7 +163,7 @@ export function holderNotices(facts: HolderFacts, nowAt: bigint, money: Money): 
     id: `facility/${facility.address}/${note.subject}/${note.key}`,
     subject: note.subject,
     severity: severityOf(note),
-    text: `${nameOf(facility)}: ${note.text}${note.subject === "LotForSale" ? ` To buy it: rackbond operator buy --lot ${note.lotId}` : ""}`,
+    text: `${nameOf(facility)}: ${note.text}${note.subject === "LotForSale" ? ` To buy it: rackbond operator buy --lot ${note.lotId} --max-price PRICE` : ""}`,
     page: `facilities/${facility.address}`,
   }));
 }

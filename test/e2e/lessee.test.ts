@@ -100,6 +100,7 @@ describe("a lessee", function () {
     await button("Pay", agent.page).click();
     await agent.page.getByRole("dialog").getByText("You are paying for another account").waitFor();
     await agent.page.getByRole("row", { name: "Payee of" }).getByText(stage.job.world.cast.operator.address).waitFor();
+    await agent.page.getByRole("dialog").getByRole("checkbox").check();
     await confirmAll(agent.page);
     await agent.context.close();
     expect((await status()).owedAssets).to.equal(0n);

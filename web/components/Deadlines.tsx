@@ -1,5 +1,6 @@
 import { Anchor, Button, CopyButton, Group, Stack, Text } from "@mantine/core";
 import { Link } from "wouter";
+import { checkCommand } from "../../server/schemas/deadlineCommands.ts";
 import type { Deadline, RoleFilter } from "../../server/schemas/deadlines.ts";
 import { commandLine, ROLE_WORDS } from "../../server/wording/deadlineWords.ts";
 import { hrefOf, useList, useWholeList } from "../api/api.tsx";
@@ -48,7 +49,11 @@ export function Deadlines({ title, limit = 10, isOwnOnly = false, ...filter }: D
   const data = deadlines.data?.filter(isOwn).concat(urgent);
   const feed = hrefOf("/v1/deadlines", { query: { ...filter, language } }).replace("?", ".ics?");
   const columns: Column<Deadline>[] = [
-    { title: words.what, wraps: true, cell: (one) => <Task deadline={one} /> },
+    {
+      title: words.what,
+      wraps: true,
+      cell: (one) => <Task deadline={checkCommand(one, { portal: location.origin, account })} />,
+    },
     { title: words.actBy, cell: (one) => <Due deadline={one} /> },
     {
       title: words.who,

@@ -2,6 +2,7 @@ import { getAddress } from "ethers";
 
 import type { Operation } from "../../schemas/access.ts";
 import type { CredentialRequest } from "../../schemas/credentials.ts";
+import { checkCommand } from "../../schemas/deadlineCommands.ts";
 import type { Deadline } from "../../schemas/deadlines.ts";
 import { countryName } from "../../wording/countries.ts";
 import type { ActionContext } from "../action.ts";
@@ -50,7 +51,7 @@ export async function queueOf(
     own === undefined ? [] : [...(await admissionItems(own, apiUrl)), ...(await dealItems(own, apiUrl, proposals))];
   const dealsProposalIds = items.flatMap(({ proposalIds = [] }) => proposalIds);
   for (const deadline of deadlines) {
-    const item = itemOf(deadline);
+    const item = itemOf(checkCommand(deadline, { portal: apiUrl }));
     if (deadline.kind === "ProposalReady") {
       const proposal = proposals.find(({ operationId }) => operationId === deadline.target);
       if (proposal !== undefined && !dealsProposalIds.includes(proposal.operationId))

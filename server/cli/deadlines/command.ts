@@ -4,6 +4,7 @@ import { allDeadlines } from "../../schemas/allDeadlines.ts";
 import { apiAt } from "../../base/apiClient.ts";
 import { replaceFile } from "../../base/disk.ts";
 import { utcText } from "../../protocol/calendar.ts";
+import { checkCommand } from "../../schemas/deadlineCommands.ts";
 import { DEADLINE_KINDS, ROLE_FILTERS, type Deadline } from "../../schemas/deadlines.ts";
 import { actorText, commandLine } from "../../wording/deadlineWords.ts";
 import { typedAddress } from "../../wording/typedAddress.ts";
@@ -55,7 +56,8 @@ async function run({ api: address, near, json, ics, ...filters }: Options): Prom
     process.stdout.write(plainLines([`Saved ${ics}. To keep a calendar up to date, subscribe to ${feed}`]));
     return;
   }
-  const deadlines = await allDeadlines(api, query);
+  const asker = { portal: address, account: filters.account };
+  const deadlines = (await allDeadlines(api, query)).map((one) => checkCommand(one, asker));
   if (json === true) process.stdout.write(`${jsonText({ deadlines })}\n`);
   else process.stdout.write(deadlines.map((one) => plainLines(deadlineLines(one))).join("\n") || "No deadlines.\n");
 }

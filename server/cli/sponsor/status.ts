@@ -9,6 +9,7 @@ import { apiAt } from "../../base/apiClient.ts";
 import { Failure } from "../../base/failure.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
 import type { Facility } from "../../schemas/api.ts";
+import { checkCommand } from "../../schemas/deadlineCommands.ts";
 import type { NextPayment } from "../../schemas/facilities.ts";
 import type { ReportListItem } from "../../schemas/reports.ts";
 import type { Servicing } from "../../schemas/servicing.ts";
@@ -45,7 +46,9 @@ async function status(flags: Flags): Promise<void> {
   const path = `v1/facilities/${address}`;
   const servicing = await api.request<Servicing>("GET", `${path}/servicing`);
   const { wait } = await api.request<NextPayment>("GET", `${path}/next-payment`);
-  const deadlines = await allDeadlines(api, { facility: address });
+  const deadlines = (await allDeadlines(api, { facility: address })).map((one) =>
+    checkCommand(one, { portal: flags.api }),
+  );
   const { items: months } = await api.request<{ items: ReportListItem[] }>("GET", `${path}/reports`);
   const reports = months.map(({ month }) => `${flags.api.replace(/\/$/, "")}/${path}/reports/${month}.pdf`).sort();
   const isHeldUp = wait !== null && wait.kind !== "DateToCome" && wait.kind !== "NotPaying";

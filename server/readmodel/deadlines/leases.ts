@@ -61,7 +61,7 @@ export function invoiceDuties(facts: Facts): Duty[] {
           en: `Its due date is ${utc(actByAt)}${fee.en}. ${result.en}`,
           ja: `支払期日は${utc(actByAt)}です。${fee.ja}${result.ja}`,
         },
-        command: ["lessee", "pay", "--invoice", number],
+        command: ["lessee", "pay", "--lease", leaseId, "--invoice", number],
         page: `lessee?lease=${leaseId}`,
       };
     });

@@ -177,7 +177,7 @@ function payingTable(invoice: NumberedInvoice, { portalUrl }: InvoicePlace, word
     links: [page],
     rows: [
       [words.portal, page],
-      [words.command, `rackbond lessee pay --invoice ${invoice.number}`],
+      [words.command, `rackbond lessee pay --lease ${invoice.leaseId} --invoice ${invoice.number}`],
       [words.late, defaultAt === null ? late : `${late}\n${words.defaultFrom(utcText(defaultAt))}`],
     ],
   };

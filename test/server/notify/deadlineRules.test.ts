@@ -14,6 +14,7 @@ import { SUBJECTS } from "../../../server/notify/notice.ts";
 import { buildBondCheck } from "../../../server/protocol/bondChecks.ts";
 import { credentialDuties, type CredentialFacts } from "../../../server/readmodel/deadlines/credentials.ts";
 import { days, deadlinesOf, PORTAL } from "../../../server/readmodel/deadlines/duty.ts";
+import { checkCommand } from "../../../server/schemas/deadlineCommands.ts";
 import { DEADLINE_KINDS, type Deadline } from "../../../server/schemas/deadlines.ts";
 import { commandLine } from "../../../server/wording/deadlineWords.ts";
 import { sampleSources } from "../api/sample.ts";
@@ -147,6 +148,57 @@ describe("deadlines: the rules", () => {
     const ids = deadlinesAt(NOW_AT).map(({ deadlineId }) => deadlineId);
     expect(new Set(ids).size).to.equal(ids.length);
     expect(JSON.stringify(ALL)).to.not.match(/undefined|NaN|\[object/);
+  });
+
+  describe("as a command or a page shows them", () => {
+    const check = (deadline: Deadline, lie: Partial<Deadline> = {}) =>
+      checkCommand({ ...deadline, ...lie }, { portal: API });
+    const WITH_COMMAND = [...ALL, ...[45, 400, 1100].flatMap((day) => deadlinesAt(dayAt(day)))].filter(
+      ({ command }) => command,
+    );
+    const OTHERS = WITH_COMMAND.filter(({ kind }) => kind !== "InvoiceDue");
+    const invoice = ALL.find(({ kind }) => kind === "InvoiceDue")!;
+
+    it("keep each true command, at the user's own address of the portal", async () => {
+      for (const one of WITH_COMMAND) {
+        const { command } = check(one);
+        const start = command?.slice(0, one.command!.length);
+        expect(start, one.deadlineId).to.deep.equal(one.command!.map((word) => (word === PORTAL ? API : word)));
+        if (start!.length < command!.length) await parse(command!);
+      }
+    });
+
+    it("leave out another verb, a further flag, and a flag or a file in place of a value", () => {
+      for (const one of OTHERS) {
+        const given = one.command!;
+        const changed = given.flatMap((_, at) => ["--yes", "@key.json"].map((word) => given.with(at, word)));
+        for (const command of [["invest", "transfer", "--shares", "1"], [...given, "--accept-price"], ...changed])
+          expect(check(one, { command }).command, command.join(" ")).to.equal(null);
+      }
+      expect(check(OTHERS[0]!, { command: ["keeper"] }).otherwise.en).to.include("command is left out");
+    });
+
+    it("leave out the command of another lot, lease, facility or target, and of an unknown kind", () => {
+      const subjects = {
+        "--lot": { lotId: "99" },
+        "--lease": { leaseId: "99" },
+        "--facility": { facilities: [OFFICE] },
+        "--dispute": { target: "99" },
+      };
+      for (const [flag, lie] of Object.entries(subjects)) {
+        const named = WITH_COMMAND.filter(({ kind, command }) => command!.includes(flag) && kind !== "FundingEnding");
+        expect(new Set(named.map((one) => check(one, lie).command)), flag).to.deep.equal(new Set([null]));
+      }
+      expect(check(OTHERS[0]!, { kind: "constructor" as "Dispute" }).command).to.equal(null);
+    });
+
+    it("pay only the invoice that their text names, also for a portal of 0.9.0", () => {
+      const { leaseId, target, accounts } = invoice;
+      const own = `rackbond lessee pay --lease ${leaseId} --invoice ${target} --lessee ${accounts[0]}`;
+      expect(commandLine(check(invoice, { command: ["lessee", "pay", "--invoice", target!] }).command!)).to.equal(own);
+      for (const lie of [{ target: "RB-99-001", leaseId: "99" }, { accounts: [OFFICE, LESSEE] }])
+        expect(check(invoice, lie).command).to.equal(null);
+    });
   });
 
   it("give only commands that the program parses", async () => {

@@ -1,8 +1,9 @@
+import { rejects } from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect } from "chai";
-import { id, type Wallet } from "ethers";
+import { id, toBeHex, type Wallet } from "ethers";
 
 import type { Program } from "../../../server/local.ts";
 import type { NoticeUpdate, Subject } from "../../../server/notify/notice.ts";
@@ -265,6 +266,16 @@ describe("deadlines: on a chain", () => {
     ]).to.deep.equal([]);
     writeFileSync(join(world.folder, "session.json"), "{}");
     expect(await run(kycProvider, ["notify", "--config", "notify.json", "--json"])).to.include("no valid sign-in");
+  });
+
+  it("renews no other oracles, and for no shorter term, by the command of a notice", async () => {
+    const { admin } = world.cast;
+    await goTo(await program.contracts.telemetry.configExpiresAt(), -11);
+    const command = (await toldOnce(admin, "OracleSetExpiring")).command!;
+    const others = command[3]!.replace(/^\w+/, toBeHex(1, 20));
+    const tomorrow = new Date(((await now()) + DAY_SEC) * 1000).toISOString().slice(0, 10);
+    for (const changed of [command.with(3, others), command.with(5, tomorrow)])
+      await rejects(run(admin, changed), /with --renewal, the call must be/);
   });
 
   it("renews the oracles and a curve by the commands of their notices", async () => {

@@ -369,7 +369,9 @@ describe("deals in trouble, as holders see them", () => {
         priceAssets: String(await facility.auctionPriceAssets(1)),
         stoppedUntilAt: untilAt,
       });
-      expect(await told("LotForSale", purchase)).to.match(/stops the auction's clock.* Bid, .* operator buy --lot 1$/);
+      expect(await told("LotForSale", purchase)).to.match(
+        /stops the auction's clock.* Bid, .* operator buy --lot 1 --max-price PRICE$/,
+      );
       expect((await textOf("/metrics/deals")).split("\n")).to.include.members([
         `rackbond_facility_lots_for_sale{facility="${purchase}"} 1`,
         `rackbond_facility_standstill_until_seconds{facility="${purchase}"} ${untilAt}`,

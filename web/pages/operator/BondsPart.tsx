@@ -68,7 +68,7 @@ export function PostButton({ bond }: { bond: Bond }) {
   const words = useWords(fleetWords);
   const action = planned(words.postTitle(bond.lotId ?? ""), async (context) => {
     const { postBond } = await import("../../../server/actions/operator/bonds.ts");
-    return await postBond.plan(context, { lot: BigInt(bond.lotId ?? 0) });
+    return await postBond.plan(context, { lot: BigInt(bond.lotId ?? 0), own: true });
   });
   return (
     !bond.isMet && (

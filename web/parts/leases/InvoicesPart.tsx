@@ -1,6 +1,7 @@
 import { Button, Group } from "@mantine/core";
 import { useState } from "react";
 import { Link } from "wouter";
+import { planFromTexts } from "../../../server/actions/fields.ts";
 import { payInvoice } from "../../../server/actions/lessee/paying.ts";
 import type { NumberedInvoice } from "../../../server/schemas/invoices.ts";
 import { coinDigitCount, exactDigitCount, upToCents } from "../../../server/wording/shownAmounts.ts";
@@ -23,8 +24,10 @@ import { leasesWords } from "./leasesWords.ts";
 const TONES = { Open: "warn", Overdue: "bad", Paid: "good" } as const;
 const FIRST_PAID_COUNT = 6;
 
+type Owner = { lessee: string } | { lease: string };
+
 /** The invoices of a lessee or a lease: all unpaid ones, the most urgent first, and then the newest that are paid. */
-export function InvoicesPart({ of }: { of: { lessee: string } | { lease: string } }) {
+export function InvoicesPart({ of }: { of: Owner }) {
   const words = useWords(leasesWords);
   const moneyOf = useMoneyOf();
   const [paidCount, setPaidCount] = useState(FIRST_PAID_COUNT);
@@ -80,7 +83,7 @@ export function InvoicesPart({ of }: { of: { lessee: string } | { lease: string 
                 title: words.state,
                 cell: ({ state }) => <Mark tone={TONES[state]}>{words.invoiceStates[state]}</Mark>,
               },
-              { title: "", cell: (row) => <InvoiceActs invoice={row} /> },
+              { title: "", cell: (row) => <InvoiceActs invoice={row} of={of} /> },
             ]}
           />
         )}
@@ -107,10 +110,11 @@ function Subject({ invoice: { number, kind, isDamages, fromAt, untilAt } }: { in
   );
 }
 
-function InvoiceActs({ invoice: { number, state, leaseId, periodIndex } }: { invoice: NumberedInvoice }) {
+function InvoiceActs({ invoice: { number, state }, of }: { invoice: NumberedInvoice; of: Owner }) {
   const words = useWords(leasesWords);
   const { language } = useLanguage();
-  const invoice = { leaseId: BigInt(leaseId), periodIndex };
+  // The API has supplied the number, so the plan compares it with the lessee or the lease that the list was asked for.
+  const texts = { ...of, invoice: number };
   return (
     <Group gap={4} wrap="nowrap">
       <Button
@@ -126,7 +130,7 @@ function InvoiceActs({ invoice: { number, state, leaseId, periodIndex } }: { inv
       {state !== "Paid" && (
         <ActionButton
           size="xs"
-          action={planned(words.payTitle(number), (context) => payInvoice.plan(context, { invoice }))}
+          action={planned(words.payTitle(number), (context) => planFromTexts(payInvoice, context, texts))}
         >
           {words.pay}
         </ActionButton>
