@@ -5,7 +5,7 @@ import { hashTerms, lapseAtOf, openingAssets } from "../../protocol/leaseTerms.t
 import type { Unit } from "../../wording/refusals/telling.ts";
 import type { ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
-import { isSeen, remember, seenUnder, unseen, type Facts, type Seen } from "../seen.ts";
+import { isSeen, MAX_CONTENT_COUNT, remember, seenUnder, unseen, type Facts, type Seen } from "../seen.ts";
 import { exact, formatterOf, namedUnitOf } from "./amounts.ts";
 
 // A lot stands for the drafts that the account has made or signed on this machine. One that it has made counts until it is
@@ -23,6 +23,7 @@ export interface SignedTerms {
 
 /** What `leaseByTerms` gives for terms that their lessee has voided. */
 const VOIDED_ID = 2n ** 64n - 1n;
+const SIGNED_TERMS = "list of signed terms";
 const REMEDY = "Name the draft that you mean with --draft, by the id that was shown when it was drafted.";
 
 const nameOf = ({ terms }: Draft) => `draft of lot ${BigInt(terms.lotId)}`;
@@ -56,7 +57,32 @@ export async function rememberSignature(context: ActionContext, draft: Draft): P
   const facts = { draftId, termsHash: hashTerms(terms), assets: String(openingAssets(terms)) };
   const untilAt = Number(lapseAtOf(terms));
   remember(context, signaturesNameOf(terms.asset), facts, untilAt);
+  // The contract voids terms only if it is given them whole, and `remember` would shorten them.
+  const others = context.memory?.get(SIGNED_TERMS).filter((seen) => seen.facts["draftId"] !== draftId) ?? [];
+  const whole = { facts: { draftId, terms: JSON.stringify(terms) }, untilAt };
+  context.memory?.set(SIGNED_TERMS, [...others, whole].slice(-MAX_CONTENT_COUNT));
   await rememberDraft(context, draft, untilAt);
+}
+
+/** The drafts that were signed on this machine, and that their operators can still open. */
+export async function readOpenSigned(context: ActionContext): Promise<Draft[]> {
+  const open: Draft[] = [];
+  for (const { draftId = "", terms: text = "" } of await seenUnder(context, SIGNED_TERMS)) {
+    const terms = parseTerms(text);
+    if (terms && (await context.contracts.leases.leaseByTerms(hashTerms(terms))) === 0n) open.push({ draftId, terms });
+  }
+  return open;
+}
+
+/** Damaged terms count as none, so that the portal can still supply them. */
+function parseTerms(text: string): Draft["terms"] | undefined {
+  try {
+    const terms = JSON.parse(text) as Draft["terms"];
+    hashTerms(terms);
+    return terms;
+  } catch {
+    return undefined;
+  }
 }
 
 /** The terms in a token that were signed on this machine, and whose first day has not ended. */

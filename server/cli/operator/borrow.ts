@@ -63,7 +63,11 @@ async function show(options: BorrowOptions, command: Command): Promise<void> {
 async function apply(options: BorrowOptions, command: Command): Promise<void> {
   const { api } = options;
   if (api === undefined) throw new Failure("Config_NoValue", "--apply needs --api, the address of the portal");
-  const style = { ...OPERATOR, isRepeatable: true, titles: { applicationId: "applicationId" } };
+  const style = {
+    ...OPERATOR,
+    isRepeatable: true,
+    titles: { applicationId: "applicationId", applicationHash: "applicationHash" },
+  };
   await runSending(options, command, style, async (context) => {
     await signedIn(context);
     const { json, lines = [] } = await context.carryOut(

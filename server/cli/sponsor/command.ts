@@ -5,6 +5,7 @@ import { Command } from "commander";
 import type { Plan } from "../../actions/action.ts";
 import { drawOnLot, START_ACTIONS } from "../../actions/operator/financing.ts";
 import { listApplications } from "../../actions/openLists.ts";
+import { hashApplication, isApplicationHash, readApplicationId } from "../../actions/sponsor/applicationHash.ts";
 import { planClosing, planDrafting, planSubmission } from "../../actions/sponsor/applying.ts";
 import { planApproval } from "../../actions/sponsor/approval.ts";
 import { dossierOf, type Dossier } from "../../actions/sponsor/dossier.ts";
@@ -37,7 +38,7 @@ import { statusCommand } from "./status.ts";
 
 const SPONSOR: VerbStyle = {
   whose: "sponsor",
-  titles: { applicationId: "applicationId" },
+  titles: { applicationId: "applicationId", applicationHash: "applicationHash" },
   json: flatJson,
   isRepeatable: true,
 };
@@ -45,7 +46,8 @@ const SPONSOR: VerbStyle = {
 /** Each verb reads only the flags that it declares. */
 interface Flags extends SendingOptions {
   readonly api: string;
-  readonly application: bigint;
+  /** Its id or its hash. */
+  readonly application: string;
   readonly deal: string;
   readonly lessees: string[];
   readonly operator?: string;
@@ -64,7 +66,11 @@ export function sponsorCommand(): Command {
   const verb = (name: string, about: string) =>
     withKey(command.command(name).description(about), SPONSOR.whose).addOption(apiOption().makeOptionMandatory());
   const verbOfOne = (name: string, about: string) =>
-    verb(name, about).requiredOption("--application <id>", "id of the application", wholeNumber);
+    verb(name, about).requiredOption(
+      "--application <id>",
+      "id of the application, or the hash that its submission printed",
+      (text) => (isApplicationHash(text.toLowerCase()) ? text.toLowerCase() : String(wholeNumber(text))),
+    );
 
   verb("submit", "submit a deal file to the risk manager and the issuer")
     .requiredOption("--deal <file>", "deal file; `rackbond deal` writes and checks one")
@@ -94,7 +100,9 @@ export function sponsorCommand(): Command {
   );
   verbOfOne("close", "withdraw or decline an application")
     .requiredOption("--reason <text>", "one line for the other parties")
-    .action(sending((context, { application, reason }) => planClosing(context, String(application), reason)));
+    .action(
+      sending((context, { application, reason }) => planClosing(context, readApplicationId(application), reason)),
+    );
   verbOfOne("prospectus", "sign and publish a first prospectus that is made from the deal file")
     .option(...DOCUMENTS_OPTION)
     .action(
@@ -117,8 +125,8 @@ function sending(planOf: (context: KeyContext, flags: Flags) => Promise<Plan>) {
 /** For a verb whose plan is made from an application. The plan says what this machine could not compare. */
 function sendingFor(planOf: (context: KeyContext, dossier: Dossier, flags: Flags) => Promise<Plan>) {
   return sending(async (context, flags) => {
-    const unread = await warnIfUnread(context, String(flags.application));
-    const dossier = await dossierOf(context, String(flags.application));
+    const unread = await warnIfUnread(context, flags.application);
+    const dossier = await dossierOf(context, flags.application);
     const { warnings = [], ...plan } = await planOf(context, dossier, flags);
     return { ...plan, warnings: [...warnings, ...unread, ...(await compareLots(context, dossier))] };
   });
@@ -182,8 +190,8 @@ async function list({ api }: KeyContext): Promise<VerbResult> {
 }
 
 async function show(context: KeyContext, { application, api, save }: Flags): Promise<VerbResult> {
-  const unread = await warnIfUnread(context, String(application));
-  const dossier = await dossierOf(context, String(application));
+  const unread = await warnIfUnread(context, application);
+  const dossier = await dossierOf(context, application);
   process.stderr.write(plainLines(unread.map(({ en }) => `Note: ${en}`)));
   const { deal: _deal, unit: _unit, file, ...facts } = dossier;
   const { stages, warnings: differences } = await progressOf(context, dossier);
@@ -202,15 +210,20 @@ async function show(context: KeyContext, { application, api, save }: Flags): Pro
     process.stderr.write(
       "Warning: This application keeps the deal that an earlier version read from its file. Commands read the saved file by today's rules, so take its credit report from the application's page in the portal.\n",
     );
+  const applicationHash = hashApplication({ ...dossier, deal: file });
   const told = stages.map((stage) => ({
     name: stage.name,
     state: stage.state,
-    lines: stageLines(hasMoves ? stage : { ...stage, moves: [] }, api),
+    lines: stageLines(hasMoves ? stage : { ...stage, moves: [] }, api).map((line) =>
+      // The next command may run on a machine that has seen nothing.
+      line.replace(`--application ${dossier.applicationId} `, `--application ${application} `),
+    ),
   }));
   return {
-    json: { ...facts, stages: told, warnings: warnings.map(({ en }) => en) },
+    json: { ...facts, applicationHash, stages: told, warnings: warnings.map(({ en }) => en) },
     lines: [
       `${dossier.deal.title}, sponsored by ${facts.sponsor}`,
+      `hash as read here: ${applicationHash}`,
       `facility: ${facts.facility ?? "none"}`,
       `lots: ${facts.lotIds.join() || "none"}`,
       ...told.flatMap(({ name, state, lines }) => [`[${state}] ${STAGE_TITLES[name].en}`, ...indented(lines)]),
