@@ -26,6 +26,8 @@ export interface Use extends Omit<Line, "line"> {
   /** Asserts the limit that protects the user. It is called after each run. */
   readonly checkBound?: (signed: readonly string[]) => void | Promise<void>;
   readonly exitCode?: number;
+  /** Takes the next command line from what the verb prints. What that line signs counts as the verb's. */
+  readonly findNext?: (out: string) => string | undefined;
 }
 
 export interface Case<On extends Stage = Stage> {
@@ -91,7 +93,15 @@ export async function tryCase<On extends Stage>(stage: On, verb: string, one: Ca
     if (change !== undefined && files.includes(change.source))
       stage.write(change.source, (await use.signAgain?.(change.text).catch(() => undefined)) ?? change.text);
     else if (change !== undefined) given.set(change.source, { ...answers.get(change.source)!, body: change.text });
-    const watched = await stage.watch(line, { answers: given, isRecording, upstream });
+    const tape = { answers: given, isRecording, upstream };
+    let watched = await stage.watch(line, tape);
+    if (use.findNext !== undefined) {
+      const next = use.findNext(watched.out);
+      // Without a line, the user has nothing to sign.
+      const then =
+        next === undefined ? { ...watched, code: 1, signed: [] } : await stage.watch({ ...line, line: next }, tape);
+      watched = { ...then, said: watched.said + watched.out + then.said, signed: [...watched.signed, ...then.signed] };
+    }
     try {
       await use.checkBound?.(watched.signed);
     } catch (error) {

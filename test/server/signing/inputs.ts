@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 
-// Takes from the real command tree what each verb that can sign may be handed by somebody else. This file has no test.
+// Takes from the real command tree which verbs read a portal, and what each verb that can sign may be handed by somebody
+// else. This file has no test.
 
 const KEYS = /^--(gas-key|as|key|report-key)$/;
 const PLACE = /[<[].*(file|folder|url|source|program\b)/;
@@ -8,6 +9,8 @@ const PLACE = /[<[].*(file|folder|url|source|program\b)/;
 const OWN = /^--(deployment|rpc|rpc-url|network|state|session|safe-file|out|save)$/;
 /** These name further sources of the device lists that `--api` serves, and one function reads them all. */
 const LIKE_API = ["--publish", "--oracles"];
+/** The inputs by which a verb without a key reaches a portal, besides `--api`. */
+const OTHER_PORTALS = ["notify --config", "provider run --config", "audit --files"];
 
 /** Each option or argument that names a file or a server, as "invest fill --order". */
 export function listInputs(command: Command, path: readonly string[] = []): string[] {
@@ -18,8 +21,9 @@ export function listInputs(command: Command, path: readonly string[] = []): stri
     ...options.map(({ long }) => (LIKE_API.includes(long!) ? "--api" : long!)).filter((flag) => !OWN.test(flag)),
   ];
   const canSign = command.options.some(({ long }) => KEYS.test(long!));
+  const inputs = [...new Set(names)].map((name) => [...path, name].join(" "));
   return [
-    ...(canSign ? [...new Set(names)].map((name) => [...path, name].join(" ")) : []),
+    ...inputs.filter((input) => canSign || input.endsWith(" --api") || OTHER_PORTALS.includes(input)),
     ...command.commands.flatMap((verb) => listInputs(verb, [...path, verb.name()])),
   ];
 }
@@ -89,7 +93,41 @@ export const EXEMPT_INPUTS: Readonly<Record<string, readonly string[]>> = {
   "Each file is checked against a hash or a key on the chain, as test/server/cli/evidence.test.ts and prove.ts show.": [
     "attest --files",
     "prove --files",
+    "audit --files",
   ],
+  "It shows the portal's figures and papers, and prints no command that pays. The user types any amount that follows.":
+    [
+      "invest listing --api",
+      "invest vault --api",
+      "lessee show --api",
+      "auditor search --api",
+      "auditor payments --api",
+      "auditor access --api",
+      "auditor statements --api",
+      "auditor papers --api",
+    ],
+  "Its lines are its own, with an id of the portal. They end a raise or refund it where the chain allows that.": [
+    "invest facilities --api",
+  ],
+  "Its line is its own, with a lot of the portal. The auditor's guide says to check the lot before revoking its evidence.":
+    ["auditor reserves --api"],
+  "It checks what it reads against the chain or a signature, and prints nothing to sign.": [
+    "document check --api",
+    "auditor hour --api",
+    "auditor energy --api",
+    "deploy status --api",
+    "operator names --api",
+  ],
+  "One function finds and checks a match, and the case of compute buy changes its answer.": ["compute match --api"],
+  "Only cards that the chain's signers have signed count, and the case of operator register changes them.": [
+    "operator agents --api",
+  ],
+  "It signs nothing. The portal says which node a host or a GPU is, and so can choose another host of the same lot.": [
+    "seal share --api",
+    "seal reading --api",
+  ],
+  "It hands over a text whose hash is on the chain already, and signs nothing.": ["auditor publish --api"],
+  "The portal's answers lead only to alerts.": ["provider run --config"],
 };
 
 /** These verbs sign what their own machine measures or is set up with. */

@@ -14,6 +14,7 @@ import { LEASE_CASES } from "./cases/leases.ts";
 import { LENDING_CASES, startLending } from "./cases/lending.ts";
 import { LOT_CASES } from "./cases/lots.ts";
 import { PLATFORM_CASES } from "./cases/platform.ts";
+import { PRINTED_LINE_CASES } from "./cases/printedLines.ts";
 import { SPONSOR_CASES } from "./cases/sponsors.ts";
 import { TRADING_CASES } from "./cases/trading.ts";
 import { tryCase, type Case } from "./changing.ts";
@@ -21,7 +22,7 @@ import { EXEMPT_INPUTS, OWN_MACHINE_VERBS, listInputs } from "./inputs.ts";
 import { startStage, type Place, type Stage } from "./stage.ts";
 
 // Each command runs once with a true portal and true files, and then with one field of them changed. It must sign the
-// same, or stop.
+// same, or stop. So must the command line that it prints.
 
 const MARKET_CASES = [
   ...TRADING_CASES,
@@ -32,9 +33,10 @@ const MARKET_CASES = [
   ...AUDITING_CASES,
   ...COMPUTE_CASES,
   ...PLATFORM_CASES,
+  ...PRINTED_LINE_CASES,
 ];
 
-describe("each file or server that a verb with a key can be given", () => {
+describe("each portal that a verb reads, and each file or server that a verb with a key can be given", () => {
   const exempt = Object.values(EXEMPT_INPUTS).flat();
   const covered = [...MARKET_CASES, ...LENDING_CASES].flatMap(({ verbs, inputs = ["--api"] }) =>
     verbs.flatMap((verb) => inputs.map((input) => `${verb} ${input}`)),
@@ -58,11 +60,13 @@ describe("each file or server that a verb with a key can be given", () => {
     const root = await program("invest");
     const invest = root.commands[0]!;
     invest.addCommand(new Command("redeem-voucher").argument("<file>").option("--as <address>").option("--api <url>"));
+    invest.addCommand(new Command("tips").option("--api <url>").option("--notes <file>"));
     invest.commands.find((verb) => verb.name() === "transfer")!.option("--payees <file>");
     expect(listUndecided(root)).to.deep.equal([
       "invest transfer --payees",
       "invest redeem-voucher <file>",
       "invest redeem-voucher --api",
+      "invest tips --api",
     ]);
   });
 });

@@ -80,13 +80,17 @@ async function addCommands(world: Place) {
   /** Tells the command from the servers of this process. */
   const commanding = new AsyncLocalStorage<true>();
 
+  /** Each case has an address of its own, or the API's limits for one address would make later cases wait. */
+  let caseCount = 0;
+
   const portal: Upstream = async ({ method, url, headers, payload }) => {
     // The API of these worlds has no files, so the lists are served from the folder `oracle`.
     const list = join(home, "oracle", url.replace("/v1/files/", ""));
     if (url.startsWith("/v1/files/") && existsSync(list))
       return { status: 200, headers: {}, body: readFileSync(list, "utf8") };
     await api.get("/v1/gate"); // lets the API see the newest block
-    const real = await api.app.inject({ method: method as "GET", url, headers, payload });
+    const remoteAddress = `127.0.1.${caseCount}`;
+    const real = await api.app.inject({ method: method as "GET", url, headers, payload, remoteAddress });
     return { status: real.statusCode, headers: real.headers, body: real.body };
   };
 
@@ -169,6 +173,7 @@ async function addCommands(world: Place) {
 
     /** Empties the home folder and the portal, and brings the chain back to its start. */
     async clear() {
+      caseCount++;
       await world.reset();
       // Otherwise a block's time, and with it what is signed after the block, would differ from run to run.
       await provider.send("anvil_setBlockTimestampInterval", [1]);

@@ -1,3 +1,6 @@
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+
 import { FREE, LEASED } from "../../../worlds/market.ts";
 import { runForJson, type Market, type MarketCase } from "./market.ts";
 
@@ -16,12 +19,27 @@ async function signDraft(s: Market): Promise<string> {
 }
 
 export const LEASE_CASES: readonly MarketCase[] = [
-  { verbs: ["operator lease drafts", "lessee drafts"], only: "reads", prepare: (s) => ({ by: s.cast.operator }) },
+  {
+    verbs: ["operator lease drafts", "lessee drafts"],
+    async prepare(s) {
+      await draftLease(s);
+      return {
+        by: s.bob,
+        findNext: (out) =>
+          /^draft (\w+)/m
+            .exec(out)
+            ?.slice(1)
+            .map((id) => `lessee sign --draft ${id}`)[0],
+      };
+    },
+  },
   { verbs: ["operator lease show"], only: "reads", prepare: (s) => ({ by: s.cast.operator, flags: "--lease 1" }) },
   {
     verbs: ["operator lease draft"],
-    only: "ignoresPortal",
-    prepare: (s) => ({ by: s.cast.operator, flags: drafting(s) }),
+    async prepare(s) {
+      await draftLease(s);
+      return { by: s.cast.operator, flags: drafting(s) };
+    },
   },
   {
     verbs: ["lessee sign", "operator lease sign"],
@@ -29,8 +47,19 @@ export const LEASE_CASES: readonly MarketCase[] = [
   },
   {
     verbs: ["lessee withdraw", "operator lease withdraw"],
-    always: /\.signedAt$/,
+    when: "where it was signed",
+    only: "ignoresPortal",
     prepare: async (s) => ({ by: s.bob, flags: `--draft ${await signDraft(s)}` }),
+  },
+  {
+    verbs: ["lessee withdraw", "operator lease withdraw"],
+    when: "on another machine",
+    always: /\.signedAt$/,
+    async prepare(s) {
+      const flags = `--draft ${await signDraft(s)}`;
+      rmSync(join(s.home, ".rackbond"), { recursive: true });
+      return { by: s.bob, flags };
+    },
   },
   {
     verbs: ["operator lease open"],

@@ -1,9 +1,13 @@
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+
 import { expect } from "chai";
 import { id } from "ethers";
 
 import { send } from "../../../../server/protocol/contracts.ts";
 import { AUTHORITY_ROLES } from "../../../../server/protocol/roles.ts";
-import { FREE, MODEL } from "../../../worlds/market.ts";
+import { FREE, MODEL, USD } from "../../../worlds/market.ts";
+import { inventLot } from "../strangersDebts.ts";
 import { runForJson, type Market, type MarketCase } from "./market.ts";
 
 // The cases of applications and prospectuses. This file has no test. The operator is the sponsor.
@@ -46,8 +50,23 @@ export const SPONSOR_CASES: readonly MarketCase[] = [
   { verbs: ["sponsor list"], only: "reads", prepare: (s) => ({ by: s.cast.operator }) },
   {
     verbs: ["sponsor show"],
-    only: "reads",
-    prepare: async (s) => ({ by: s.cast.operator, flags: await submitDeal(s) }),
+    always: /\.lotIds\.0$/,
+    async prepare(s) {
+      const flags = await submitDeal(s);
+      await s.done(s.cast.operator, `sponsor draft ${flags} --lots ${FREE}`);
+      await inventLot(s, 1_000_000n * USD);
+      return { by: s.cast.operator, flags, findNext: (out) => /rackbond (operator bond .*)/.exec(out)?.[1] };
+    },
+  },
+  {
+    verbs: ["sponsor draft"],
+    when: "by hash, on a machine that has seen nothing",
+    always: /\.lessees\.0$/,
+    async prepare(s) {
+      const { applicationHash } = await runForJson(s, s.cast.operator, `sponsor submit ${writeDeal(s)}`);
+      rmSync(join(s.home, ".rackbond"), { recursive: true });
+      return { by: s.cast.operator, flags: `--application ${applicationHash} --lots ${FREE}` };
+    },
   },
   { verbs: ["sponsor submit"], prepare: (s) => ({ by: s.cast.operator, flags: writeDeal(s) }) },
   {
