@@ -47,7 +47,7 @@ const SPONSOR: VerbStyle = {
 interface Flags extends SendingOptions {
   readonly api: string;
   /** Its id or its hash. */
-  readonly application: string;
+  readonly application: bigint | string;
   readonly deal: string;
   readonly lessees: string[];
   readonly operator?: string;
@@ -69,7 +69,7 @@ export function sponsorCommand(): Command {
     verb(name, about).requiredOption(
       "--application <id>",
       "id of the application, or the hash that its submission printed",
-      (text) => (isApplicationHash(text.toLowerCase()) ? text.toLowerCase() : String(wholeNumber(text))),
+      (text) => (isApplicationHash(text.toLowerCase()) ? text.toLowerCase() : wholeNumber(text)),
     );
 
   verb("submit", "submit a deal file to the risk manager and the issuer")
@@ -101,7 +101,9 @@ export function sponsorCommand(): Command {
   verbOfOne("close", "withdraw or decline an application")
     .requiredOption("--reason <text>", "one line for the other parties")
     .action(
-      sending((context, { application, reason }) => planClosing(context, readApplicationId(application), reason)),
+      sending((context, { application, reason }) =>
+        planClosing(context, readApplicationId(String(application)), reason),
+      ),
     );
   verbOfOne("prospectus", "sign and publish a first prospectus that is made from the deal file")
     .option(...DOCUMENTS_OPTION)
@@ -125,8 +127,8 @@ function sending(planOf: (context: KeyContext, flags: Flags) => Promise<Plan>) {
 /** For a verb whose plan is made from an application. The plan says what this machine could not compare. */
 function sendingFor(planOf: (context: KeyContext, dossier: Dossier, flags: Flags) => Promise<Plan>) {
   return sending(async (context, flags) => {
-    const unread = await warnIfUnread(context, flags.application);
-    const dossier = await dossierOf(context, flags.application);
+    const unread = await warnIfUnread(context, String(flags.application));
+    const dossier = await dossierOf(context, String(flags.application));
     const { warnings = [], ...plan } = await planOf(context, dossier, flags);
     return { ...plan, warnings: [...warnings, ...unread, ...(await compareLots(context, dossier))] };
   });
@@ -190,8 +192,8 @@ async function list({ api }: KeyContext): Promise<VerbResult> {
 }
 
 async function show(context: KeyContext, { application, api, save }: Flags): Promise<VerbResult> {
-  const unread = await warnIfUnread(context, application);
-  const dossier = await dossierOf(context, application);
+  const unread = await warnIfUnread(context, String(application));
+  const dossier = await dossierOf(context, String(application));
   process.stderr.write(plainLines(unread.map(({ en }) => `Note: ${en}`)));
   const { deal: _deal, unit: _unit, file, ...facts } = dossier;
   const { stages, warnings: differences } = await progressOf(context, dossier);

@@ -236,7 +236,10 @@ describe("the lines of 0.8.0's guides, unchanged", () => {
           /rent was 14,000.00 \w+ a month and is now 900.00 .*months was 36 and is now 48.*--draft/,
         );
       }
-      expect((await run(s.bob, `rackbond lessee withdraw --lot ${FREE}`)).said).to.include("Seen_Changed");
+      const withdrawing = `rackbond operator lease withdraw --lot ${FREE}`;
+      expect((await run(s.cast.operator, withdrawing)).said).to.include("Seen_Changed");
+      const voided = await run(s.bob, `${withdrawing} --dry-run`);
+      expect(voided.out, "the lessee's own terms").to.include(own.draftId).and.not.include(other.draftId);
       await done(s.cast.operator, `rackbond operator lease open --draft ${other.draftId}`);
     });
 
