@@ -39,7 +39,7 @@ const [START_AT, END_AT] = [Date.UTC(2026, 0, 1) / 1000, Date.UTC(2026, 1, 1) / 
 /** The fewest days of reports. The deals are opened on the second one. */
 export const MONTH_DAY_COUNT = 35;
 /** The hours from the month's last one on. */
-const REAL_COUNT = 25;
+export const REAL_COUNT = 25;
 
 export type Stage = Awaited<ReturnType<typeof setStage>>;
 
