@@ -229,6 +229,7 @@ describe("the searches that are kept on the disk", () => {
     expect(said.join()).to.include(`are damaged, so the blocks from ${blockOf(third!)} on`);
     expect(firstSearched()).to.equal(blockOf(third!));
     expect([await run(), said]).to.deep.equal([all, []]);
+    expect(firstSearched()).to.be.above(1_825 * DAY);
   });
 
   it("are read in ranges that stop growing once their answers are large", async () => {

@@ -128,6 +128,13 @@ describe("the limits of the keeper in the compute market", () => {
     check("leaves dust while the series runs", escrow(99n), "");
     check("settles dust at its end, and no further", { ...escrow(99n), after: [3n * DAY] }, `${FIRST}, ${SECOND}`);
     check("settles the dust of a pledged lot", { ...escrow(99n), "registry.lienHolder": at("facility") }, FIRST);
+    const checkDue = inTurns({ after: [DAY] }, async (keeper, series, turn) => {
+      const call = await keeper.findDueDay(series, 100n, turn.nowAt);
+      return call && { cause: { kind: `meters until day ${(call.lastAt - NOW) / DAY}` } };
+    });
+    checkDue("names its first day, whose meters are recorded with others", { after: [3n * DAY] }, "meters until day 1");
+    checkDue("names no day of dust", escrow(99n), "");
+    checkDue("names none of an unsold series", { ...escrow(0n), after: [2n * DAY] }, "");
     check("frees an unsold series at its end", { ...escrow(0n), after: [2n * DAY - 1n, 2n * DAY] }, "settle(0 31)");
     const obstacle = { kind: "HourNotFinal", untilAt: NOW + 2n * DAY + 9n };
     check(

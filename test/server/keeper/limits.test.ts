@@ -131,6 +131,19 @@ describe("the limits of the keeper's duties", () => {
     check("settles until the commitment lapses", { nowAt: NOW + 60n * DAY - 3n * HOUR - 1n }, "settle(1)");
     check("leaves a lapsed one", { nowAt: NOW + 60n * DAY - 3n * HOUR }, "");
     check("settles each commitment, the oldest first", { "power.commitmentCount": 2n }, "settle(1), settle(2)");
+    const unrecorded = (lotId: bigint) => refused("Telemetry_NotRecorded", { lotId, epoch: 7n });
+    casesOf(
+      { ...usual, "power.commitmentCount": 2n, "power.settle": unrecorded },
+      async ({ contracts, turn, said }) => {
+        const several = {
+          isFinal: () => Promise.resolve(true),
+          recordSeveral: (lotIds: bigint[], at: bigint) =>
+            Promise.resolve(said.push(`lots ${lotIds.join(" ")} at ${at}`)),
+          prepare: () => Promise.resolve({ kind: "Alone" }),
+        };
+        await powerKeeper(contracts, several as never, dustAssets)(turn);
+      },
+    )("first records together what several ask for", {}, `lots 1 2 at ${8n * HOUR}, waits: Alone, waits: Alone`);
     const later = [{ nowAt: NOW + 599n, "power.settle": undefined }, { nowAt: NOW + 600n }];
     check(
       "rests for ten minutes after a refusal",
