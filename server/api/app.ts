@@ -12,6 +12,7 @@ import { closesInTime } from "../base/closing.ts";
 import type { Config } from "../base/config.ts";
 import { SETTINGS } from "../base/settings.ts";
 import { Failure } from "../base/failure.ts";
+import { sharedRead } from "../base/sharedRead.ts";
 import { VERSION } from "../base/version.ts";
 import { readSecret } from "../keys/secrets.ts";
 import { answering } from "./answering.ts";
@@ -204,8 +205,9 @@ export async function buildIntakeApp(
     schema: { operationId, summary, tags: ["service"] },
   });
   app.get("/health", probe("getHealth", "Whether the process is running"), () => ({ status: "ok" }));
+  const checkShared = sharedRead(checkReady);
   app.get("/ready", probe("getReady", "Whether the database is available"), async () => {
-    await checkReady().catch(() => {
+    await checkShared().catch(() => {
       throw new HttpProblem(503, "Server_NotReady", "the database is not available; try again later");
     });
     return { status: "ready" };

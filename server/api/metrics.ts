@@ -1,4 +1,5 @@
 import { Counter, Gauge, Histogram, Registry, collectDefaultMetrics } from "prom-client";
+import { sharedRead } from "../base/sharedRead.ts";
 import type { PlatformSources, Standing } from "../readmodel/platformSources.ts";
 import type { PeerStatus } from "../schemas/status.ts";
 import type { AnswerCounts } from "./keptAnswers.ts";
@@ -235,8 +236,10 @@ export function metrics(app: Api, options: MetricsOptions): () => Promise<{ type
     }
   };
 
+  // The metrics take no place of their address, so their callers share one connection to the database.
+  const standShared = sharedRead(stand);
   return async () => {
-    await stand();
+    await standShared();
     return await read();
   };
 }

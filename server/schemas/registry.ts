@@ -199,7 +199,7 @@ export const IdentitySearchSchema = Type.Object(
     ),
     unknownRoots: Type.Array(Hash, {
       description:
-        "lots whose devices could not be searched, because their identities are not published here, or not indexed yet; by identity root",
+        "lots whose devices could not be searched, because their identities are not published here, or not indexed yet, or too many lots that were never attested have this device; by identity root",
     }),
     unnamedRoots: Type.Array(Hash, {
       description:

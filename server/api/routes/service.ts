@@ -1,3 +1,4 @@
+import { sharedRead } from "../../base/sharedRead.ts";
 import { HealthSchema, NoQuerySchema, ReadySchema, SummarySchema } from "../../schemas/api.ts";
 import { WalletChainSchema, type MonitorFacts } from "../../schemas/walletChain.ts";
 import { PublicDeploymentSchema } from "../../protocol/deployment.ts";
@@ -30,6 +31,8 @@ export function serviceRoutes(
     () => ({ status: "ok" as const }),
   );
 
+  // The probe has no rate limit, so its callers share one connection to the database.
+  const readReady = sharedRead(() => sources.ready());
   app.get(
     "/ready",
     {
@@ -43,7 +46,7 @@ export function serviceRoutes(
       },
     },
     async () => {
-      const ready = await sources.ready();
+      const ready = await readReady();
       const gap = ready === undefined ? sources.gap() : undefined;
       if (gap !== undefined) throw new HttpProblem(503, "Server_NotReady", gap);
       if (ready === undefined)

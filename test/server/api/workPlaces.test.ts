@@ -23,7 +23,7 @@ describe("requests of one address that take long", function () {
   let asked: Promise<LightMyRequestResponse>[];
 
   /** The sources hold the lists of sites, the searches and the fleet's metrics, until the test has looked. */
-  const start = async (settings: Parameters<typeof testConfig>[0] = {}) => {
+  const start = async (settings: Parameters<typeof testConfig>[0] = {}, alsoHeld?: "ready") => {
     [gate, heldCount, asked] = [Promise.withResolvers<undefined>(), 0, []];
     const sample = sampleSources();
     const hold =
@@ -37,6 +37,7 @@ describe("requests of one address that take long", function () {
       sites: hold(sample.sites),
       identity: hold(sample.identity),
       alerts: hold(sample.alerts),
+      ...(alsoHeld && { ready: hold(() => sample.ready()) }),
       // Only an answer that names its block is cached.
       async summary() {
         noteBlock((await sample.head())!);
@@ -95,6 +96,12 @@ describe("requests of one address that take long", function () {
     await start();
     await askMany(100, () => "/v1/sites");
     expect([heldCount, (await ask("/v1/summary")).statusCode]).to.deep.equal([1, 200]);
+  });
+
+  it("share one read if they are probes, which have no rate limit", async () => {
+    await start({}, "ready");
+    await askMany(100, () => "/ready");
+    expect(heldCount).to.equal(1);
   });
 
   it("have more places where an address may send more requests", async () => {
