@@ -6,6 +6,7 @@ import { FileFault } from "../protocol/files/text.ts";
 import { keccakHex } from "../protocol/keccak.ts";
 import type { Unit } from "../wording/refusals/telling.ts";
 import { formatSigned, parseScaled } from "../protocol/units.ts";
+import { requirePlainAmounts } from "./invoiceRows.ts";
 
 // The invoices that an auditor saw for lots, compared with the costs that their operators registered. Draws and values
 // rest on those costs, and no contract can check them.
@@ -46,9 +47,9 @@ export interface CostCheck {
 
 /**
  * Reads the auditor's files: one list with a row for each invoice and lot, and any documents, which are only hashed.
- * Throws a `FileFault` that names the file and the line.
+ * `symbol` is the settlement token's. Throws a `FileFault` that names the file and the line.
  */
-export function readInvoices(files: readonly InvoiceFile[], decimalCount: number): Invoices {
+export function readInvoices(files: readonly InvoiceFile[], decimalCount: number, symbol = ""): Invoices {
   const [list, ...others] = files.filter(({ name }) => LIST_NAME.test(name));
   if (list === undefined || others.length > 0)
     throw new FileFault(
@@ -58,17 +59,19 @@ export function readInvoices(files: readonly InvoiceFile[], decimalCount: number
   const hash = keccakHex(getBytes(concat(hashes)));
   try {
     const records = new Records(list.bytes, COLUMNS, MAX_ROW_COUNT);
-    const sums = sumsIn(records, decimalCount);
+    const { sums, byLine } = sumsIn(records, decimalCount);
+    records.markUsed(requirePlainAmounts(list.bytes, COLUMNS, byLine, symbol));
     return { hash, fileCount: hashes.length, sums, notes: records.notes().map((text) => `${list.name}: ${text}`) };
   } catch (error) {
     throw error instanceof FileFault ? new FileFault(error.in(list.name)) : error;
   }
 }
 
-function sumsIn(records: Records<keyof typeof COLUMNS>, decimalCount: number): Map<bigint, bigint> {
+function sumsIn(records: Records<keyof typeof COLUMNS>, decimalCount: number) {
   const [lots, numbers, amounts] = [records.texts("lot"), records.texts("invoice"), records.decimals("amount")];
   const sellers = records.has("seller") ? records.texts("seller") : [];
   const sums = new Map<bigint, bigint>();
+  const byLine = new Map<number, bigint>();
   const firstLines = new Map<string, number>();
   for (const [row, line] of records.lines.entries()) {
     const [lot = "", number = "", amount = ""] = [lots[row], numbers[row], amounts[row]];
@@ -83,9 +86,10 @@ function sumsIn(records: Records<keyof typeof COLUMNS>, decimalCount: number): M
     if (firstLine !== undefined)
       throw new FileFault(`line ${firstLine} has this invoice for lot ${lot} too; put its sum in one row`, line);
     firstLines.set(key, line);
+    byLine.set(line, assets);
     sums.set(BigInt(lot), (sums.get(BigInt(lot)) ?? 0n) + assets);
   }
-  return sums;
+  return { sums, byLine };
 }
 
 /** Whether a lot was registered with more than its invoices show. */

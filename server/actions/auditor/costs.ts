@@ -26,7 +26,7 @@ const WORDS = {
 
 export function invoicesIn({ asset }: ActionContext, files: readonly InvoiceFile[]): Invoices {
   try {
-    return readInvoices(files, asset.decimalCount);
+    return readInvoices(files, asset.decimalCount, asset.symbol);
   } catch (error) {
     if (!(error instanceof FileFault)) throw error;
     throw new Refusal("Invoices_Unreadable", { en: error.message, ja: `請求書を読み込めません（${error.message}）。` });

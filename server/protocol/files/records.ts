@@ -118,6 +118,11 @@ export class Records<C extends string> {
     this.#notes.push(text);
   }
 
+  /** Counts columns as used that the reader has checked in another way. */
+  markUsed(places: readonly number[]): void {
+    for (const place of places) this.#usedPlaces.add(place);
+  }
+
   /** What a person must know after the table was read: the columns that nobody asked for, and all remarks. */
   notes(): string[] {
     const unused = this.#titles.filter((title, place) => title !== "" && !this.#usedPlaces.has(place));

@@ -36,6 +36,65 @@ describe("an auditor's invoices", () => {
       expect(() => readInvoices(files, 6)).to.throw("exactly one file");
   });
 
+  describe("with further columns of an accounting program", () => {
+    const readIn = (symbol: string, ...rows: string[]) => readInvoices([fileOf("list.csv", ...rows)], 6, symbol);
+    const readWith = (title: string, cell: string, amount = "100", symbol = "tUSD") =>
+      readIn(symbol, `lot,invoice,amount,${title}`, "4,A,1,", `4,B,${amount},${cell}`);
+
+    it("are refused if a row is not a plain amount of the settlement token", () => {
+      for (const [title, cell, remedy] of [
+        ["Currency", "CAD", "give the amount in tUSD"],
+        ["Document Currency Code", "amd", "give the amount in tUSD"],
+        ["通貨", "円", "give the amount in tUSD"],
+        ["Waluta", "PLN", "give the amount in tUSD"],
+        ["Unit", "€", "give the amount in tUSD"],
+        ["Exchange Rate", "0.73", "give the amount in tUSD"],
+        ["Unit", "cents", "in whole units"],
+        ["Scale", "0.01", "in whole units"],
+        ["Share", "50%", "the lot's own part"],
+        ["Amount Credited", "40.00", "a row of its own"],
+        ["Status", "VOIDED", "delete the row"],
+        ["Document", "Pro forma", "delete the row"],
+        ["Is cancelled", "TRUE", "delete the row"],
+        ["Type", "Vendor Credit Note", "as a negative amount"],
+        ["Beleg", "Gutschrift", "as a negative amount"],
+        ["Dr/Cr", "CR", "as a negative amount"],
+      ] as const)
+        expect(() => readWith(title, cell), `${title} ${cell}`)
+          .to.throw(`list.csv:3: the column ${title} has "${cell}"`)
+          .with.property("message")
+          .that.contains(remedy);
+      expect(() => readWith("Currency", "USD", "100", "JPYC")).to.throw("give the amount in JPYC");
+    });
+
+    it("are refused under a heading that names another currency or a scale", () => {
+      const under = (heading: string) => readIn("USDC", heading, "lot,invoice,amount", "4,A,1");
+      for (const heading of ["All amounts in CAD", "Bills (in thousands)"])
+        expect(() => under(heading)).to.throw("list.csv:1: this heading");
+      expect(under("Bills of 2025 in USD").sums.get(4n)).to.equal(1_000_000n);
+    });
+
+    it("count if those columns change nothing", () => {
+      for (const [title, cell] of [
+        ["Currency", "usd"],
+        ["Currency", "tUSD"],
+        ["Currency", "US Dollar"],
+        ["Exchange Rate", "1.00"],
+        ["Share", "100 %"],
+        ["Amount Credited", "0.00"],
+        ["Status", "Paid"],
+        ["Is cancelled", "no"],
+        ["Type", "Bill"],
+        ["Payment type", "Credit card"],
+        ["Maker", "AMD"],
+        ["Site", "MAD"],
+      ] as const)
+        expect(readWith(title, cell).sums.get(4n), `${title} ${cell}`).to.equal(101_000_000n);
+      expect(readWith("Type", "Credit note", "-0.5").sums.get(4n)).to.equal(500_000n);
+      expect(readWith("Currency", "JPY", "100", "JPYC").notes).to.deep.equal([]);
+    });
+  });
+
   it("have one hash for the list and the documents, whatever their names and order", () => {
     const text = "lot,invoice,amount\n4,A,1";
     const expected = keccak256(concat([id(text), id("%PDF")].sort()));
