@@ -11,6 +11,7 @@ import { epochStartAt } from "../protocol/units.ts";
 import { startGatewayMetrics } from "./gatewayMetrics.ts";
 import { startAgentHost, type HostedNode } from "./host.ts";
 import { epochUntil } from "./hours.ts";
+import { boardNameOf } from "./node.ts";
 import { openHours } from "./openHours.ts";
 import type { Prometheus } from "./prometheus.ts";
 import { startPulledHours } from "./pulledHours.ts";
@@ -112,6 +113,13 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
     const hours = openHours({ hostnames: nodes.map(({ hostname }) => hostname), before: agent.openEpochs(), ...times });
     const late = startLateLog(log);
     const nodeIds = new Map(nodes.map(({ hostname, nodeId }) => [hostname, nodeId]));
+    const gpuHosts = new Map(
+      nodes.flatMap(({ hostname, deviceIndex, registeredNames }) =>
+        [...deviceIndex.keys(), ...(registeredNames?.keys() ?? [])].map(
+          (name) => [boardNameOf(name, {}), hostname] as const,
+        ),
+      ),
+    );
     let readingCount = 0;
     const receiver: Receiver = await startReceiver({
       ...settings.listen,
@@ -122,7 +130,7 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
         },
       },
       hostnames: [...nodeIds.keys()],
-      labels: settings.labels,
+      labels: { ...settings.labels, findHost: (gpuId) => gpuHosts.get(boardNameOf(gpuId, {})) },
       token: settings.token,
       isReadOnly: isPulling,
       nowMs: () => clock.nowMs(),

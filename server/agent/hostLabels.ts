@@ -24,6 +24,27 @@ export function hostOf(metric: Labels): string {
   return names.find((name) => !NO_HOST.test(name)) ?? names[0] ?? "unnamed";
 }
 
+/**
+ * Names hosts from many series. A pod can bring a label such as `Hostname` or `node` of its own. It shows in that another
+ * series of the same scrape target lacks it, and agrees in the host's other labels.
+ */
+export function openHostNames() {
+  const seen = new Set<string>();
+  const textOf = (metric: Labels, labels: readonly string[]) => JSON.stringify(metric, [...labels, "instance", "job"]);
+  const others = HOST_LABELS.filter((label) => label !== "instance");
+  const subsets = others
+    .reduce<string[][]>((all, label) => [...all, ...all.map((some) => [...some, label])], [[]])
+    .sort((a, b) => a.length - b.length);
+  return {
+    see: (metric: Labels) => void seen.add(textOf(metric, others)),
+    find(metric: Labels): string {
+      if ((metric["exported_pod"] ?? metric["pod"]) === undefined) return hostOf(metric);
+      const own = subsets.map((labels) => textOf(metric, labels)).find((text) => text !== "{}" && seen.has(text));
+      return hostOf(own === undefined ? metric : (JSON.parse(own) as Labels));
+    },
+  };
+}
+
 /** The labels that say which host a series is of, and which scrape target. */
 export const TARGET_LABELS = [...new Set([...HOST_LABELS, ...PLACE_LABELS])];
 

@@ -1,4 +1,5 @@
-import { NAME_LABELS, isValue } from "../protocol/telemetry/scrape.ts";
+import { listIdLabels } from "../protocol/telemetry/gpuLabels.ts";
+import { isValue } from "../protocol/telemetry/scrape.ts";
 import { boardNameOf, type NodeSettings } from "./node.ts";
 import type { Metrics, Row } from "./prometheusQuery.ts";
 
@@ -45,7 +46,9 @@ const inOrder = (times: Iterable<number>) => [...new Set(times)].sort((a, b) => 
 
 /** The series of one GPU, by any of its ids. */
 export function rowsOfGpu(rows: readonly Row[], name: string, host: DoubtedHost): Row[] {
-  return rows.filter(({ metric }) => NAME_LABELS.some((id) => metric[id] && boardNameOf(metric[id], host) === name));
+  return rows.filter(({ metric }) =>
+    listIdLabels((id) => metric[id]).some((id) => boardNameOf(metric[id]!, host) === name),
+  );
 }
 
 /** Each series is compared only with itself, because two exporters can stand still at different values. */

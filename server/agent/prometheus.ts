@@ -3,12 +3,10 @@ import { utcText } from "../protocol/calendar.ts";
 import { someOf } from "../protocol/files/records.ts";
 import { notWholeGpu } from "../protocol/hardware/modelNames.ts";
 import { DAY_SEC, HOUR_SEC } from "../protocol/seconds.ts";
-import { isNoName } from "../protocol/telemetry/boardNames.ts";
+import { NAME_LABELS, isCountedLabel, listIdLabels } from "../protocol/telemetry/gpuLabels.ts";
 import {
   COUNTED_METRICS,
   COUNTED_NAMES,
-  NAME_LABELS,
-  isCountedLabel,
   isLaterPartition,
   otherIdsOf,
   scrapeOf,
@@ -19,6 +17,7 @@ import {
   TARGET_LABELS,
   hostOf,
   isTargetOf,
+  openHostNames,
   readTarget,
   slotOf,
   targetOf,
@@ -346,9 +345,11 @@ export function openPrometheus(access: PrometheusAccess, isPodOfExporter = false
 
     async discover(time) {
       const found = new Map<string, Required<FoundGpu> & Sighting>();
+      const hostNames = openHostNames();
       const gpus = await listed(time);
       for await (const batch of batchesOf(gpus, metricsOf(gpus), "[1h]", { time })) {
         for (const { gpu, rows } of batch) {
+          for (const { metric } of rows) hostNames.see(metric);
           // GPUs without a valid id can all have the same one.
           const isValid = gpu.names[0] !== "" && notWholeGpu({ uuid: gpu.value }) === undefined;
           const placeOf = ({ metric }: Row) => (isValid ? "" : `${gpu.value} ${hostOf(metric)} ${slotOf(metric)}`);
@@ -378,7 +379,7 @@ export function openPrometheus(access: PrometheusAccess, isPodOfExporter = false
       // A board whose serial number has vanished within the hour was found twice.
       for (const { otherIds } of [...found.values()]) for (const id of otherIds) found.delete(boardNameOf(id, {}));
       const order = new Intl.Collator("en", { numeric: true });
-      return withDistinctHosts([...found.values()])
+      return withDistinctHosts([...found.values()].map((gpu) => ({ ...gpu, hostname: hostNames.find(gpu.metric) })))
         .map(({ metric: _, fromMs: _from, toMs: _to, ...gpu }) => gpu)
         .sort((a, b) => order.compare(a.hostname, b.hostname) || order.compare(a.uuid, b.uuid));
     },
@@ -468,12 +469,7 @@ function inHosts(gpus: readonly Listed[], hosts: readonly PulledHost[]) {
     .sort((a, b) => (a.hostname < b.hostname ? -1 : 1));
 }
 
-/** The labels that name a series' GPU. A text such as N/A counts only if there is no other. */
-function idLabelsOf(metric: Row["metric"]): string[] {
-  const filled = NAME_LABELS.filter((label) => (metric[label] ?? "") !== "");
-  const valid = filled.filter((label) => !isNoName(metric[label]!));
-  return valid.length > 0 ? valid : filled;
-}
+const idLabelsOf = (metric: Row["metric"]) => listIdLabels((label) => metric[label]);
 
 /** The range and time of a query for an hour, with the samples just before and after it. */
 const aroundHour = (epoch: bigint, { maxGapSec }: { maxGapSec: number }) =>

@@ -2,7 +2,8 @@ import protobuf from "protobufjs";
 
 import { lineOf } from "../protocol/telemetry/exposition.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
-import { isCounted, isCountedLabel } from "../protocol/telemetry/scrape.ts";
+import { isCountedLabel, listIdLabels } from "../protocol/telemetry/gpuLabels.ts";
+import { isCounted } from "../protocol/telemetry/scrape.ts";
 
 // Reads the two messages of Prometheus remote write. These fields are used:
 //   1.0: prometheus.WriteRequest { repeated TimeSeries timeseries = 1; }
@@ -62,6 +63,8 @@ export interface WriteLabels {
    * `exported_pod` then.
    */
   readonly isPodOfExporter: boolean;
+  /** The host in which a GPU is registered. It decides if labels name several hosts, as a pod's own label can. */
+  readonly findHost?: (gpuId: string) => string | undefined;
 }
 
 const STALE_BITS = 0x7ff0000000000002n;
@@ -99,7 +102,10 @@ export function readWrite(
 
   const take = (series: SeriesRead) => {
     const named = names.host.flatMap((name) => series.labels.get(name) ?? []);
-    const hostname = named.find((one) => hosts.has(one));
+    const known = named.filter((one) => hosts.has(one));
+    const ids = known.length > 1 ? listIdLabels((label) => series.labels.get(label)) : [];
+    const owners = ids.map((label) => names.findHost?.(series.labels.get(label)!));
+    const hostname = known.find((one) => owners.includes(one)) ?? known[0];
     const metric = series.labels.get("__name__") ?? "";
     if (!isCounted(metric, series.labels)) counts.unknownMetric += series.samples.length;
     else if (hostname === undefined) {

@@ -1,6 +1,7 @@
 import { HOUR_SEC } from "../protocol/seconds.ts";
 import { lineOf, type Series } from "../protocol/telemetry/exposition.ts";
-import { isCounted, isCountedLabel, scrapeOf } from "../protocol/telemetry/scrape.ts";
+import { isCountedLabel } from "../protocol/telemetry/gpuLabels.ts";
+import { isCounted, scrapeOf } from "../protocol/telemetry/scrape.ts";
 import { withoutDips } from "./oneServer.ts";
 import type { Row } from "./prometheusQuery.ts";
 

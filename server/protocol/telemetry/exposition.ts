@@ -1,4 +1,5 @@
 import { Refusal, demand } from "../refusal.ts";
+import { dropPodLabels, isCountedLabel, type LabelPair } from "./gpuLabels.ts";
 
 // Parses the Prometheus text format that the exporters of GPU metrics write. We have our own parser because
 // parse-prometheus-text-format silently accepts errors: it reads "1x" as a value, joins "1 2 3" to timestamp 23,
@@ -6,7 +7,8 @@ import { Refusal, demand } from "../refusal.ts";
 // parser refuses the whole text at the first malformed line and names the line's number.
 //
 // `parseExposition` takes each row in the form in which exporters and our journal write it. `readExposition` takes
-// everything that Prometheus itself takes, and looks only at the metrics that are asked for.
+// everything that Prometheus itself takes, and any labels that an exporter has copied from a pod. It looks only at the
+// metrics that are asked for.
 
 /** The longest text that is read, in characters. */
 export const MAX_EXPOSITION_CHARS = 4_000_000;
@@ -22,7 +24,9 @@ export interface Series {
 }
 
 const NAME = /[a-zA-Z_:][a-zA-Z0-9_:]*/y;
-const LABEL = /[ \t]*([a-zA-Z_][a-zA-Z0-9_]*)[ \t]*=[ \t]*"((?:[^"\\\n]|\\[\\"n])*)"[ \t]*(,?)/y;
+// A pod's label can begin with a digit, which the format does not allow.
+const LABEL_NAME = /^[a-zA-Z_]/;
+const LABEL = /[ \t]*([a-zA-Z0-9_]+)[ \t]*=[ \t]*"((?:[^"\\\n]|\\[\\"n])*)"[ \t]*(,?)/y;
 const CLOSE = /[ \t]*\}/y;
 const VALUE = /[ \t]*([^ \t]+)(?:[ \t]+(-?[0-9]{1,19}))?[ \t]*$/y;
 const DECIMAL = /^[+-]?(?:[0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:[eE][+-]?[0-9]+)?$/;
@@ -70,10 +74,21 @@ function numberOf(text: string): string | undefined {
   return sign === undefined ? undefined : sign === "-" ? "-Inf" : "+Inf";
 }
 
-function parseSeries(text: string, line: number): Series {
+/** Turns the labels of a row, in their order, into those of its series. */
+type TakeLabels = (pairs: readonly LabelPair[], line: number) => Map<string, string>;
+
+const takeAll: TakeLabels = (pairs, line) => {
+  if (!pairs.every(([label]) => LABEL_NAME.test(label))) throw malformed(line, "a label is not valid");
+  const labels = new Map(pairs);
+  if (labels.size < pairs.length) throw malformed(line, "a label is repeated");
+  if (labels.size > MAX_LABELS) throw malformed(line, "too many labels");
+  return labels;
+};
+
+function parseSeries(text: string, line: number, takeLabels: TakeLabels): Series {
   const name = at(NAME, text, 0)?.[0];
   if (name === undefined) throw malformed(line, "the name of the metric is missing");
-  const labels = new Map<string, string>();
+  const pairs: LabelPair[] = [];
   let position = name.length;
   if (text[position] === "{") {
     position++;
@@ -82,9 +97,7 @@ function parseSeries(text: string, line: number): Series {
       const match: RegExpExecArray | null = isOpen ? at(LABEL, text, position) : null;
       if (match === null) throw malformed(line, "a label is not valid");
       const [whole, label = "", value = "", comma = ""]: string[] = match;
-      if (labels.has(label)) throw malformed(line, "a label is repeated");
-      if (labels.size === MAX_LABELS) throw malformed(line, "too many labels");
-      labels.set(label, unescape(value));
+      pairs.push([label, unescape(value)]);
       position += whole.length;
       isOpen = comma === ",";
     }
@@ -94,7 +107,7 @@ function parseSeries(text: string, line: number): Series {
   }
   const value = numberOf(at(VALUE, text, position)?.[1] ?? "");
   if (value === undefined) throw malformed(line, "the value is not a number");
-  return { name, labels, value, line };
+  return { name, labels: takeLabels(pairs, line), value, line };
 }
 
 /** The lines of a text with their numbers, without empty ones. */
@@ -110,7 +123,25 @@ function* linesOf(text: string): Generator<readonly [content: string, line: numb
 
 function parseLine(content: string, line: number): Series {
   if (content.length > MAX_LINE_CHARS) throw malformed(line, "the line is too long");
-  return parseSeries(content, line);
+  return parseSeries(content, line, takeAll);
+}
+
+const takeExporters: TakeLabels = (pairs) => dropPodLabels(pairs.filter(([label]) => LABEL_NAME.test(label)));
+
+/** A row of an exporter, as a series that `parseExposition` can read again. Unused labels stay as far as they fit. */
+function readRow(content: string, line: number): Series {
+  const series = parseSeries(content, line, takeExporters);
+  if (series.labels.size <= MAX_LABELS && content.length + "{}".length < MAX_LINE_CHARS) return series;
+  const labels = new Map([...series.labels].filter(([label]) => isCountedLabel(label)));
+  let roomCount = MAX_LINE_CHARS - lineOf({ ...series, labels }).length;
+  if (roomCount < 0) throw malformed(line, "the line is too long");
+  for (const [label, value] of series.labels) {
+    if (labels.has(label)) continue;
+    roomCount -= `,${label}="${escape(value)}"`.length;
+    if (roomCount < 0 || labels.size === MAX_LABELS) break;
+    labels.set(label, value);
+  }
+  return { ...series, labels };
 }
 
 /** The series of a text; comments and empty lines are skipped. */
@@ -136,7 +167,7 @@ export function readExposition(text: string, isWanted: (metric: string) => boole
     }
     if (!isWanted(name)) continue;
     const rest = content.slice(start.length);
-    series.push(parseLine(rest.startsWith("{") ? name + rest : `${name} ${rest}`, line));
+    series.push(readRow(rest.startsWith("{") ? name + rest : `${name} ${rest}`, line));
   }
   return series;
 }

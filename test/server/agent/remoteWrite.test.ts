@@ -22,6 +22,13 @@ const read = (...all: WrittenSeries[]) => readWrite(writeRequest(all), HOSTS, LA
 const none = { taken: 0, unknownMetric: 0, unknownHost: 0, stale: 0, badTime: 0, late: 0, invalid: 0 };
 
 describe("remote write", () => {
+  it("gives a series to the host of its GPU, although a pod's label names another host", () => {
+    const findHost = (gpuId: string) => (gpuId === "GPU-1" ? "gpu-b" : "gpu-a");
+    const labelled = series(ENERGY, [[5, AT]], { hostname: "gpu-b", uuid: "GPU-2" });
+    const { scrapes } = readWrite(writeRequest([labelled]), HOSTS, { ...LABELS, findHost });
+    expect(scrapes.map(({ hostname }) => hostname)).to.deep.equal(["gpu-b"]);
+  });
+
   describe("snappy", () => {
     it("decompresses any compressed bytes to the original", () => {
       const texts = fc.array(fc.constantFrom("abc", "DCGM_FI_DEV_", "\u0000", "xy".repeat(40)), { maxLength: 60 });

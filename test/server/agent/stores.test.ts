@@ -123,6 +123,14 @@ describe("a store of metrics", () => {
       ...scrapes(gpu(4), { Hostname: "swap", gpu: "0", instance: "pod-a" }, 7, 2400),
       ...scrapes(gpu(5), { Hostname: "swap", gpu: "0", instance: "pod-b" }, 3007),
       ...[6, 7].flatMap((index) => scrapes(gpu(index), { Hostname: "localhost", instance: `rack-${index}:9400` })),
+      ...scrapes(gpu(31), { hostname: "shared", instance: "shared:9400" }),
+      ...scrapes(gpu(32), {
+        hostname: "shared",
+        instance: "shared:9400",
+        pod: "serve",
+        Hostname: "web",
+        exported_UUID: uuidOf(33),
+      }),
       ...scrapes(gpu(8), { job: "node" }),
       ...scrapes(gpu(8, 20), { job: "operator", namespace: "ml", pod: "train" }, -283, 1800),
       ...scrapes(gpu(8, 20), { job: "operator" }, 1817),
@@ -185,6 +193,13 @@ describe("a store of metrics", () => {
       const hosts = new Map((await prometheus.discover(START + 3600)).map(({ uuid, hostname }) => [uuid, hostname]));
       const names = [1, 2, 4, 5, 6, 7].map((index) => hosts.get(uuidOf(index)));
       expect(names).to.deep.equal(["gpu-1 (north)", "gpu-1 (south)", "swap", "swap", "rack-6", "rack-7"]);
+    });
+
+    it("lets a pod's labels name neither its host nor its GPU", async () => {
+      const hosts = new Map((await prometheus.discover(START + 3600)).map(({ uuid, hostname }) => [uuid, hostname]));
+      expect([31, 32, 33].map((index) => hosts.get(uuidOf(index)))).to.deep.equal(["shared", "shared", undefined]);
+      expect(await useOf(prometheus, 32)).to.deep.equal([500, 1]);
+      expect((await pulled(prometheus, [33])).taken).to.deep.equal([]);
     });
 
     it("shows each GPU with an id of zeros as unusable, and a partitioned one once", async () => {
