@@ -2,6 +2,7 @@ import { id } from "ethers";
 
 import { bytesOf, type Hex } from "../../protocol/bytes.ts";
 import { GPU_CATALOGUE } from "../../protocol/hardware/gpuModels.ts";
+import { listHostedGpus, type HostedGpu } from "../../protocol/hardware/keptRows.ts";
 import { gpusText, isOtherModel } from "../../protocol/hardware/modelNames.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import type { DeviceList, ListedModel } from "../../protocol/telemetry/deviceList.ts";
@@ -18,12 +19,15 @@ import { time } from "../figures.ts";
 import { finalEffect } from "./amounts.ts";
 import { modelNames } from "./events.ts";
 import { demandCommissioned, LOT, ownLot } from "./lots.ts";
+import { previewRepair } from "./repairs.ts";
 
 // Registers the devices of a list. Hosts and lots that are registered already are not registered again.
 
 /** The purpose of a list: to register a new lot, or to replace the devices of an existing one. */
 export type Goal =
-  { readonly kind: "register"; readonly terms: LotTerms } | { readonly kind: "swap"; readonly lotId: bigint };
+  | { readonly kind: "register"; readonly terms: LotTerms }
+  /** `before` is the lot's registered list, if it was found. */
+  | { readonly kind: "swap"; readonly lotId: bigint; readonly before?: readonly HostedGpu[] | undefined };
 
 export interface Enrolling {
   readonly goal: Goal;
@@ -110,8 +114,13 @@ export async function planEnrolment(context: ActionContext, enrolling: Enrolling
           finalEffect(WORDS.cost, goal.terms.costAssets, context.asset),
           { label: WORDS.commissioned, after: time(goal.terms.commissionedAt) },
         ];
+  const repair =
+    goal.kind === "swap" && lotId === undefined
+      ? await previewRepair(context, goal.lotId, goal.before, listHostedGpus(list))
+      : undefined;
   return {
     steps,
+    ...(repair !== undefined && { warnings: repair.warnings }),
     trials: [...hostSteps.slice(0, 1), ...lotSteps],
     effects: [
       { label: WORDS.gpus, after: gpusText(list.names.length, model.name) },
@@ -119,6 +128,7 @@ export async function planEnrolment(context: ActionContext, enrolling: Enrolling
         ? []
         : [{ label: WORDS.site, after: [siteId, ...[country, gridZone].flatMap(nameIn)].join(" · ") }]),
       ...terms,
+      ...(repair?.effects ?? []),
       { label: WORDS.newHosts, after: String(missingCount) },
       { rank: "folded", label: WORDS.knownHosts, after: String(list.hosts.length - missingCount) },
       { label: LOT, after: lotId !== undefined ? known : goal.kind === "swap" ? String(goal.lotId) : WORDS.lotNew },

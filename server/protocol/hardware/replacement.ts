@@ -18,7 +18,8 @@ const ENGLISH = {
   BadName: (name: string) => `${name} is neither a UUID nor a serial number.`,
   NoName: (name: string) => `Give the UUID or the serial number of the GPU that replaces ${name}.`,
   NotInLot: (name: string) => `The lot has no GPU ${name}. Try its UUID; the serial number may not be known here.`,
-  InLot: (name: string) => `The GPU ${name} is in the lot already.`,
+  InLot: (name: string) =>
+    `The GPU ${name} is in the lot already. To give it a further name, use rackbond operator names.`,
   SharedSerial: (name: string) => `Several GPUs have the serial number ${name}. Replace each of them by its UUID.`,
 };
 
@@ -28,7 +29,8 @@ export const REPLACEMENT_FAULT_WORDS: Record<"en" | "ja", typeof ENGLISH> = {
     BadName: (name: string) => `${name}はUUIDでもシリアル番号でもありません。`,
     NoName: (name: string) => `${name}と交換するGPUのUUIDまたはシリアル番号を入力してください。`,
     NotInLot: (name: string) => `ロットにGPU ${name}はありません。シリアル番号が未登録の場合はUUIDを入力してください。`,
-    InLot: (name: string) => `GPU ${name}は既にロットにあります。`,
+    InLot: (name: string) =>
+      `GPU ${name}は既にロットにあります。名前を追加するには rackbond operator names を使ってください。`,
     SharedSerial: (name: string) => `シリアル番号${name}は複数のGPUに共通です。UUIDを指定して1台ずつ交換してください。`,
   },
 };

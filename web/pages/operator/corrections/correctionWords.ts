@@ -6,7 +6,8 @@ export const correctionWords = inBoth({
     title: (id: string) => `Change lot ${id}`,
     // replace
     replaceTitle: "Replace a GPU",
-    replaceLead: "The new GPU takes the place of the old one, in the same host. The other GPUs keep reporting.",
+    replaceLead:
+      "Take the old GPU out first. The new one takes its place in the same host, and the other GPUs keep reporting.",
     old: "Old GPU (UUID or serial)",
     uuid: "UUID of the new GPU",
     serial: "Serial of the new GPU",
@@ -32,7 +33,8 @@ export const correctionWords = inBoth({
   ja: {
     title: (id: string) => `ロット${id}の変更`,
     replaceTitle: "GPUの交換",
-    replaceLead: "新しいGPUが、同じホストで古いGPUの位置を引き継ぎます。他のGPUは報告を続けます。",
+    replaceLead:
+      "先に古いGPUを取り外してください。新しいGPUが、同じホストで古いGPUの位置を引き継ぎます。他のGPUは報告を続けます。",
     old: "古いGPU（UUIDまたはシリアル番号）",
     uuid: "新しいGPUのUUID",
     serial: "新しいGPUのシリアル番号",
