@@ -5,7 +5,7 @@ import { printable } from "../base/apiClient.ts";
 import { messageOf } from "../base/failure.ts";
 import { outboundUrl } from "../base/outbound.ts";
 import { askPatiently } from "../base/retryAfter.ts";
-import { parseBoards } from "../protocol/telemetry/boardNames.ts";
+import { parseIdentities } from "../protocol/telemetry/identityTree.ts";
 import { FILE_LIMITS } from "../protocol/telemetry/publication.ts";
 import { apiOption } from "./apiOption.ts";
 import { MannerOption } from "./interruption.ts";
@@ -67,7 +67,8 @@ export function deviceLists({
         const { status, body } = await askPatiently(url, { ...LIMITS, isPrivateAllowed });
         failureCounts.delete(key);
         if (status !== 200) continue;
-        const boards = await parseBoards(body.toString("utf8").trimEnd().split("\n"));
+        // The root vouches for no further name of a GPU, so a source may give none.
+        const boards = await parseIdentities(body.toString("utf8").trimEnd().split("\n"));
         if (await accepts(boards)) return boards;
         process.stderr.write(`${base.origin} did not give the identities ${root}: its list has another root\n`);
       } catch (error) {

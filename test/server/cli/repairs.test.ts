@@ -4,6 +4,7 @@ import { id } from "ethers";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { makeUuid, startRepairs, type RepairStage } from "../../worlds/repairs.ts";
 import { START_AT } from "../../worlds/withProgram.ts";
+import { serve } from "../agent/places.ts";
 
 describe("the preview of a repair", () => {
   let s: RepairStage;
@@ -25,6 +26,18 @@ describe("the preview of a repair", () => {
   it("says that it is unknown what stops if no source has the registered list", async () => {
     const said = await s.run(`operator swap --lot 1 --devices ${s.exportList()} --publish elsewhere --dry-run`);
     expect(said).to.contain("GPUs that keep reporting: unknown").and.contain("in the order of the file");
+  });
+
+  it("takes no further name of a GPU from a source, because the root does not vouch for it", async () => {
+    const lines = s.readFile("published/lot-1/identities.ndjson").replace("}", ',"serial":"1655225000081"}');
+    const source = await serve((_, response) => response.end(lines));
+    try {
+      const flags = `--publish elsewhere --oracles ${source.url} --allow-private --dry-run`;
+      const said = await s.run(`operator swap --lot 1 --devices ${s.exportList()} ${flags}`);
+      expect(said).to.contain("did not give the identities").and.contain("GPUs that keep reporting: unknown");
+    } finally {
+      await source.close();
+    }
   });
 
   it("warns of a new GPU that has only a serial in a lot of UUIDs", async () => {
