@@ -44,6 +44,11 @@ describe("the labels that an exporter copies from a pod", () => {
       expect(scrapeOf(parseExposition(journal))).to.deep.equal(plain);
     });
 
+  it("do not rename a GPU whose exporter writes no host name", () => {
+    const text = exportWith({ UUID: uuidOf(1) }).replaceAll('hostname="a",', "");
+    expect(readScrape(text)).to.deep.equal(readScrape(exportWith({})));
+  });
+
   it("leave a true MIG slice its size", () => {
     const text = exportWith({ GPU_I_PROFILE: "7g.180gb" }, 'GPU_I_PROFILE="1g.23gb",GPU_I_ID="3",');
     expect(readScrape(text).samples.map(({ smActivePpm }) => smActivePpm)).to.deep.equal([100_000n, 100_000n]);
