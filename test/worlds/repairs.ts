@@ -7,7 +7,7 @@ import type { Wallet } from "ethers";
 import { startNode, type Node } from "../../server/agent/node.ts";
 import { signReading } from "../../server/attestation/nodekey.ts";
 import { devicesOf } from "../../server/cli/agent/command.ts";
-import { startProgram } from "../../server/local.ts";
+import { fileInOneBlock, startProgram } from "../../server/local.ts";
 import { contractsAt } from "../../server/protocol/contracts.ts";
 import { nodeKeyHash } from "../../server/protocol/telemetry/identity.ts";
 import { textOfPoint } from "../../server/protocol/telemetry/nodePoint.ts";
@@ -16,7 +16,6 @@ import { readScrape } from "../../server/protocol/telemetry/scrape.ts";
 import { nodeKeyOf } from "../../world/cast.ts";
 import { gpuModel, SITE_FACTORS } from "../../world/catalogue.ts";
 import { generateHost } from "../../world/exporter.ts";
-import { until } from "../../world/until.ts";
 import { runHere } from "./commands.ts";
 import { storeIn } from "./database.ts";
 import { advanceTo, HOUR_SEC, postReading, SEED, START_AT, startWorld } from "./withProgram.ts";
@@ -36,6 +35,8 @@ export interface Server {
 export type RepairStage = Awaited<ReturnType<typeof startRepairs>>;
 
 export const makeUuid = (index: number) => `GPU-ABCDEF00-0000-4000-8000-${String(index).padStart(12, "0")}`;
+/** An hour can be reported for three days. */
+const BULK_DAYS = 2;
 const FIRST_EPOCH = START_AT / HOUR_SEC;
 
 export async function startRepairs() {
@@ -162,12 +163,14 @@ export async function startRepairs() {
       writeFileSync(join(folder, "seen.csv"), ["uuid", ...servers.flatMap(({ uuids }) => uuids)].join("\n"));
       await run(`auditor inventory --lot 1 --list seen.csv --api ${program.apiUrl} ${oracles}`, cast.auditor);
     },
-    /** Lets days pass without readings. The oracles skip their hours, except the last ones, which they report as down. */
+    /** Reports days without readings, in bulk. */
     async skipDays(dayCount: number) {
-      const toEpoch = program.nextEpoch() + BigInt(24 * dayCount);
-      await advanceTo(provider, Number(toEpoch) * HOUR_SEC + 600);
-      await until(async () => (await program.openEpoch()) !== undefined, "the skip", { limitMs: 120_000 });
-      while (program.nextEpoch() < toEpoch) await program.closeEpoch((program.nextEpoch() + 1n) * BigInt(HOUR_SEC));
+      const filer = { provider, telemetry: deployment.addresses.telemetry, transmitter: cast.transmitter };
+      for (let left = dayCount; left > 0; left -= BULK_DAYS) {
+        const toEpoch = program.nextEpoch() + BigInt(24 * Math.min(left, BULK_DAYS));
+        await advanceTo(provider, Number(toEpoch) * HOUR_SEC);
+        await program.closeEpochs(toEpoch - 1n, (callsAt) => fileInOneBlock(filer, callsAt));
+      }
     },
     async stop() {
       await program.stop();
