@@ -1,4 +1,4 @@
-// Writes the pages of docs/reference, test/proofs/README.md, and the tables of docs/rules/roles.md from the tables in governance.ts.
+// Writes the pages of docs/reference, test/proofs/README.md, the tables of docs/rules/roles.md and the known issues.
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
@@ -7,6 +7,7 @@ import { SCRIPT_DESCRIPTIONS, SCRIPTS_HEADING } from "../server/cli/descriptions
 import { program } from "../server/cli/program.ts";
 import { dealFieldsPage } from "./checks/dealFieldsPage.ts";
 import { errorsPage } from "./checks/errorsPage.ts";
+import { describeKnownIssues } from "./checks/knownIssuesPage.ts";
 import { gasPage, propertiesPage, routesPage, subjectsSection } from "./checks/referencePages.ts";
 import { CONTRACT_ROLES, delayText, RESTRICTIONS, ROLES, type RoleName } from "../server/deploy/governance.ts";
 
@@ -85,15 +86,20 @@ export function referencePages(): Record<string, string> {
 /** The text of test/proofs/README.md. */
 export const proofsPage = (): string => propertiesPage(table);
 
+/** A page with new lines between the two comments of a name. */
+function placed(text: string, name: string, lines: string): string {
+  const [before, after] = [text.indexOf(`<!-- ${name} -->\n`), text.indexOf(`<!-- /${name} -->`)];
+  if (before < 0 || after < before) throw new Error(`the page has no comments that mark a place for ${name}`);
+  return `${text.slice(0, before)}<!-- ${name} -->\n\n${lines}\n${text.slice(after)}`;
+}
+
 /** The text of docs/rules/roles.md with its tables written anew. */
 export function governancePage(page: string): string {
-  const placed = (text: string, name: string, lines: string) => {
-    const [before, after] = [text.indexOf(`<!-- ${name} -->\n`), text.indexOf(`<!-- /${name} -->`)];
-    if (before < 0 || after < before) throw new Error(`docs/rules/roles.md has no place for ${name}`);
-    return `${text.slice(0, before)}<!-- ${name} -->\n\n${lines}\n${text.slice(after)}`;
-  };
   return placed(placed(page, "roles", rolesTable()), "functions", functionsTable());
 }
+
+/** The text of docs/rules/known-issues.md with its issues written anew. */
+export const renewKnownIssues = (page: string): string => placed(page, "issues", describeKnownIssues());
 
 /** A Markdown table with columns as wide as prettier makes them. */
 function table(head: string[], rows: string[][]): string {
@@ -111,4 +117,6 @@ if (import.meta.main) {
   writeFileSync(join(folder, "../../test/proofs/README.md"), proofsPage());
   const governance = join(folder, "../rules/roles.md");
   writeFileSync(governance, governancePage(readFileSync(governance, "utf8")));
+  const issues = join(folder, "../rules/known-issues.md");
+  writeFileSync(issues, renewKnownIssues(readFileSync(issues, "utf8")));
 }

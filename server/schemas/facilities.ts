@@ -250,6 +250,10 @@ export const FacilitySchema = Type.Object(
         },
       ),
     ),
+    knownIssues: Type.Array(Count, {
+      description:
+        "the numbers of the contracts' known issues that these terms expose it to (docs/rules/known-issues.md); loans against its shares, the vault, insurance and GPU-hours add others",
+    }),
   },
   strict,
 );

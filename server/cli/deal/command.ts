@@ -8,6 +8,7 @@ import { checkCallPrices } from "../../model/call/dealTable.ts";
 import { staleWarningsOf } from "../../model/deal/assumptions.ts";
 import { dayOf } from "../../model/deal/dates.ts";
 import { DEAL_SCHEMA } from "../../model/deal/fields.ts";
+import { describeKnownIssues, findKnownIssues } from "../../model/deal/knownIssues.ts";
 import { reviewOf } from "../../model/deal/review.ts";
 import { dealTemplate } from "../../model/deal/template.ts";
 import { faultText } from "../../model/dealFigures.ts";
@@ -74,7 +75,7 @@ function check(file: string, isJson: boolean): void {
   } catch (error) {
     throw new Failure("Config_Deal", unreadableText(file, error));
   }
-  const { faults, deal, summary, notes, yieldToWorst } = reviewOf(json);
+  const { faults, deal, summary, notes, yieldToWorst, issueNotes = {} } = reviewOf(json);
   // So many lots are also a fault of the file. But a facility that lists none could still be given them all.
   const { lots } = Object(json) as { lots?: unknown };
   if (Array.isArray(lots))
@@ -83,14 +84,23 @@ function check(file: string, isJson: boolean): void {
     process.stderr.write(`Warning: ${text}\n`);
   for (const { en } of deal ? checkCallPrices(deal) : []) process.stderr.write(`Warning: ${en}\n`);
   const isSound = faults.length === 0;
+  const otherNotes = notes.filter((note) => !Object.values(issueNotes).includes(note));
+  const knownIssues = deal ? findKnownIssues(deal) : [];
   const lines = isSound
-    ? [...summary, ...notes.map((note) => `Note: ${note}`), `${file} has no faults.`]
+    ? [
+        ...summary,
+        ...otherNotes.map((note) => `Note: ${note}`),
+        ...describeKnownIssues(knownIssues, issueNotes),
+        `${file} has no faults.`,
+      ]
     : [
         ...faults.map(({ path, value, rule }) => faultText(path, value, rule)),
         `${file} has ${faults.length} ${faults.length === 1 ? "fault" : "faults"}.`,
       ];
   process.stdout.write(
-    isJson ? `${jsonText({ faults, ...(isSound && { notes, yieldToWorst, deal }) })}\n` : plainLines(lines),
+    isJson
+      ? `${jsonText({ faults, ...(isSound && { notes, yieldToWorst, deal, knownIssues }) })}\n`
+      : plainLines(lines),
   );
   if (!isSound) process.exitCode = 1;
 }

@@ -23,13 +23,13 @@ export const SAFE_FLOOR_BPS = 5_000;
 const whole = (deal: Deal, amount: number) => (units(amount) / amountOf(deal, "1")).toLocaleString("en-US");
 
 /** A note on each such term of a deal, with the amount at stake. */
-export function exposureNotesOf(start: Start, { periodMonths }: Timetable): string[] {
-  return applying(
-    creditsNote(start),
-    depositNote(start, periodMonths),
-    idleLotNote(start),
-    describeMixedEvidence(start.deal),
-  );
+export function exposureNotesOf(start: Start, { periodMonths }: Timetable) {
+  return {
+    credits: creditsNote(start),
+    deposit: depositNote(start, periodMonths),
+    idleLot: idleLotNote(start),
+    mixedEvidence: describeMixedEvidence(start.deal),
+  };
 }
 
 /** A note on lots whose evidence can lapse without a doubt, because a facility asks only for its lots' lowest class. */

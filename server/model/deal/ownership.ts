@@ -25,6 +25,8 @@ export const DECLARE_OWNER = {
   ja: '案件ファイルの"ownership"を、外部の出資でハードウェアを購入する場合は"purchase"、GPU事業者が担保にして借り入れる場合は"loan"にしてください。',
 };
 
+export const UNDECLARED_NOTE = `${OWNERSHIP_WORDS.undeclared.en} ${DECLARE_OWNER.en}`;
+
 /**
  * A deal file as if it did not declare an owner. The template's limit on later leases goes with the other default rules
  * for them, which the oldest factories do not take.
@@ -46,7 +48,7 @@ export function ownershipNotesOf({
   leases,
   classes,
 }: Deal): string[] {
-  if (ownership === undefined) return [`${OWNERSHIP_WORDS.undeclared.en} ${DECLARE_OWNER.en}`];
+  if (ownership === undefined) return [UNDECLARED_NOTE];
   const fixedFees = fees.filter(({ fixed, cap }) => assetsOf(fixed) > 0n && assetsOf(cap) > 0n);
   return [
     ownership === "loan" &&
@@ -60,8 +62,7 @@ export function ownershipNotesOf({
       "The lots stay pledged until the equity is repaid too, and can be sold for it. Leave the equity out, so that it is one token.",
     covenants.minCoverageBps === 0 &&
       "Without a coverage covenant, a destroyed lot cannot be released for cash. Set covenants.minCoverage above 0.",
-    classes.some(({ principal, balloon = "0" }) => principal === "Balloon" || assetsOf(balloon) > 0n) &&
-      "If the rent stops, whoever pays the interest and instalments keeps the lenders from enforcing while the hardware ages. A balloon above the hardware's value at maturity is then lost in part.",
+    noteBalloon({ classes }),
     leases.some(({ purchase = "0" }) => assetsOf(purchase) > 0n) &&
       "A destroyed lot cannot be released for cash while its lease has a purchase option.",
     ...fixedFees.map(
@@ -69,6 +70,13 @@ export function ownershipNotesOf({
         `The fixed fee of ${name} is paid before interest even while no rent comes, and lowers the collateral's value. A part of the rent (collectionsBps) stops with the rent.`,
     ),
   ].filter((note) => note !== false);
+}
+
+export function noteBalloon({ classes }: Pick<Deal, "classes">): string | false {
+  return (
+    classes.some(({ principal, balloon = "0" }) => principal === "Balloon" || assetsOf(balloon) > 0n) &&
+    "If the rent stops, whoever pays the interest and instalments keeps the lenders from enforcing while the hardware ages. A balloon above the hardware's value at maturity is then lost in part."
+  );
 }
 
 /** The risk of a purchase's call date, and its remedy. */

@@ -6,6 +6,8 @@ import { assumptionsOf } from "./assumptions.ts";
 import { baseCaseOf, realCoverLines } from "./baseCase.ts";
 import { exposureNotesOf, floorNote } from "./exposures.ts";
 import { applying } from "./figureTexts.ts";
+import type { IssueNotes } from "./knownIssues.ts";
+import { buyOutNote, noteBalloon, UNDECLARED_NOTE } from "./ownership.ts";
 import type { ReadingRules } from "./reading.ts";
 import { readWritten, resolveDeal } from "./resolve.ts";
 import { summaryLines } from "./summary.ts";
@@ -17,6 +19,8 @@ export interface Review {
   readonly deal: Deal | undefined;
   readonly summary: readonly string[];
   readonly notes: readonly string[];
+  /** Those of the notes that are about a known issue. */
+  readonly issueNotes?: IssueNotes;
   /** Only a purchase with a call date has it. The summary ends with its text. */
   readonly yieldToWorst?: YieldToWorst;
 }
@@ -56,6 +60,8 @@ export function reviewOf(json: unknown, rules?: ReadingRules): Review {
   const { line, notes } = baseCaseOf(start.deal, timetable, start);
   const opening = assumptionsOf(deal).length > 0 ? "By the contracts' rules alone: " : "";
   const yieldToWorst = yieldToWorstOf(deal, start);
+  const { credits, deposit, idleLot, mixedEvidence } = exposureNotesOf(start, timetable);
+  const floor = floorNote(deal);
   return {
     faults: [],
     deal,
@@ -69,8 +75,16 @@ export function reviewOf(json: unknown, rules?: ReadingRules): Review {
     notes: [
       ...reading.notes,
       ...notes.map((note) => opening + note),
-      ...exposureNotesOf(start, timetable),
-      ...applying(floorNote(deal)),
+      ...applying(credits, deposit, idleLot, mixedEvidence, floor),
     ],
+    issueNotes: {
+      3: floor,
+      4: idleLot,
+      5: noteBalloon(deal),
+      6: credits,
+      10: mixedEvidence,
+      15: buyOutNote(deal),
+      16: UNDECLARED_NOTE,
+    },
   };
 }

@@ -97,6 +97,7 @@ export const facility: api.Facility = {
   ownership: null,
   borrower: null,
   plantedLeaseIds: ["7"],
+  knownIssues: [3, 5],
   formerLeases: [{ leaseId: "8", isOwing: true }],
   ruleCautions: [{ code: "NoOwner", text: "It has no declared owner." }],
   standstill: { untilAt: null, leftSec: 15_552_000 },

@@ -55,6 +55,16 @@ describe("rackbond deal", () => {
     expect((await run("same.json")).out).to.contain("same.json has no faults.");
   });
 
+  it("lists the known issues with their notes, which the JSON keeps among the others", async () => {
+    writeFileSync(join(folder, "floor.json"), JSON.stringify(fileWith({ ownership: "loan" })));
+    const { out } = await run("floor.json");
+    expect(out).to.match(/^ {2}3 \(high\): A lone bidder sets the price\. In enforcement, a lot's price falls/m);
+    expect(out).to.contain("  With the vault, also 11, 12, 13.\n").and.not.contain("Note: In enforcement");
+    const { notes, knownIssues } = JSON.parse((await run("--json", "floor.json")).out) as Record<string, unknown[]>;
+    expect(notes!.join()).to.contain("In enforcement, a lot's price falls");
+    expect(knownIssues!.slice(0, 4)).to.deep.equal([3, 5, 17, 18]);
+  });
+
   it("warns above 50 lots, besides refusing more than a file may have", async () => {
     for (const length of [50, 51]) {
       const lots = Array.from({ length }, () => ({ model: "NVIDIA H200", gpus: 8, country: "US", cost: "300,000" }));

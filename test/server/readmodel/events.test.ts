@@ -515,6 +515,26 @@ describe("read model out of events", () => {
       await store.db.query("delete from events where block > $1", [before]);
     });
 
+    it("is exposed to faked downtime unless each lot has a listed lease without credits", async () => {
+      const before = block;
+      const created = (await model.history(facility, { limit: 1 }))![0]!.args;
+      const [none, free, credit] = [[], [{ creditBps: "0" }], [{ creditBps: "0" }, { creditBps: "1" }]];
+      const cases = { 0: [none, "0"], 91: [none, "0"], 92: [free, "0"], 93: [credit, "0"], 94: [none, "1"] } as const;
+      const found = [];
+      for (const [leaseId, [sla, maxBps]] of Object.entries(cases)) {
+        const address = account(100 + Number(leaseId));
+        await lease("Opened", { leaseId, lotId: "8", terms: { sla: [...sla], efficiency: { maxBps } } });
+        await tell("facilities", account(7), "FacilityCreated", { ...created, facility: address });
+        const place = { block, logIndex: 1, txHash: word(Number(block)), address: account(7) };
+        const args = { facility: address, lotId: "8", leaseId };
+        await insertEvents(store.db, [{ ...place, contract: "facilities", name: "LotListed", args }]);
+        found.push((await model.facility(address))!.knownIssues.filter((number) => [4, 6, 7].includes(number)));
+      }
+      expect(found).to.deep.equal([[6, 7], [], [], [6], [6]]);
+      expect((await model.facility(second))!.knownIssues).to.include.members([4, 6, 7, 16]);
+      await store.db.query("delete from events where block > $1", [before]);
+    });
+
     it("is marked for its undeclared owner, and on contracts of 0.3.0 for these too", async () => {
       const reverted = Object.assign(makeError("reverted", "CALL_EXCEPTION"), { data: "0x" });
       const call = ({ data }: { data: string }) =>

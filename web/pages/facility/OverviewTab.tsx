@@ -21,6 +21,7 @@ import { CovenantsSection } from "./CovenantsSection.tsx";
 import { DebtTermsSection } from "./DebtTermsSection.tsx";
 import { facilityWords } from "../../parts/servicing/facilityWords.ts";
 import { HardwareSection } from "./hardware/HardwareSection.tsx";
+import { KnownIssues } from "./listing/KnownIssues.tsx";
 import { ListingSection } from "./listing/ListingSection.tsx";
 import type { Facts } from "../../parts/tranche/explained.ts";
 import { InAMinute } from "./minute/InAMinute.tsx";
@@ -92,6 +93,7 @@ function Overview({ facts }: { facts: Facts }) {
               <InAMinute facts={facts} />
             </Fold>
           )}
+          <KnownIssues facility={facility} />
           <Fold title={words.folds.terms} isSection>
             <ClassesSection facility={facility} />
             <DebtTermsSection facility={facility} />

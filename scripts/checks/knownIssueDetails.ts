@@ -1,0 +1,309 @@
+// What docs/rules/known-issues.md says of each issue of server/protocol/financing/knownIssues.ts, and its tests.
+
+/** A test file below test/, without its ending, and a part of the title of a test or a group in it. */
+export type TestName = readonly [file: string, title: string];
+
+export interface IssueDetails {
+  /** `Contract.function`, where the contract has a file of its own name. */
+  readonly place: string;
+  /** Who causes the loss, and how. */
+  readonly move: string;
+  /** The most that it can cost, as a rule. */
+  readonly bound: string;
+  /** Why it stays: the rest of a sentence that begins with "It stays because". */
+  readonly reason: string;
+  /** Tests of the loss. The page links to the first. */
+  readonly shownBy: readonly TestName[];
+  /** For a high issue that spares some deals: tests in which the move fails on those. */
+  readonly sparedBy?: readonly TestName[];
+}
+
+const DOORS = "findings/facility/doorsBesideTheCall";
+const FACILITY_RISKS = "findings/facility/statedRisks";
+const SPARED = "findings/facility/sparedSetUps";
+const LENDING_RISKS = "findings/capital/statedRisks";
+const NO_PRICE = "findings/capital/evidenceRuleCosts";
+
+export const ISSUE_DETAILS: Readonly<Record<number, IssueDetails>> = {
+  1: {
+    place: "Sales.releaseLost",
+    move: "An operator stops its meters, pays for the lot as lost, and keeps it.",
+    bound: "the lot's worth with its rent, less that payment",
+    reason: "no contract can see a fire",
+    shownBy: [[DOORS, "a table of call prices binds only a call"]],
+    sparedBy: [[SPARED, "repays a loan on one lot in full after a feigned casualty"]],
+  },
+  2: {
+    place: "Sales._requireForSale",
+    move: "The operator provokes early amortisation. Once the senior debt is repaid, it buys the lot and ends the lease.",
+    bound: "the lease's remaining rent",
+    reason: "a sham lease could otherwise block every sale",
+    shownBy: [[DOORS, "other ways to the hardware"]],
+    sparedBy: [[SPARED, "sells a leased lot after a breach on paper only if it is exposed"]],
+  },
+  3: {
+    place: "Sales.startAuction",
+    move: "Each auction lowers the price, so an operator without a rival buys for almost nothing. Two late rents can start an auction, and every purchase ends in one.",
+    bound: "the lot's worth",
+    reason: "a reserve price delays honest sales",
+    shownBy: [
+      [FACILITY_RISKS, "to a lone bidder"],
+      ["findings/capital/lendingBidders", "without an independent bidder"],
+    ],
+  },
+  4: {
+    place: "Sales._requireForSale",
+    move: "One lessee stops paying, while the other rents prevent enforcement. Sequential pools wait longest.",
+    bound: "the lot's fall in value until the sale",
+    reason: "each remedy could be blocked or abused",
+    shownBy: [[FACILITY_RISKS, "leaves a sequential pool's notes"]],
+    sparedBy: [[SPARED, "offers the only lot of a deal once its rent has stopped"]],
+  },
+  5: {
+    place: "Covenants._requireShort",
+    move: "Anyone pays the debt service while no rent comes. Tranches with a balloon lose most.",
+    bound: "the hardware's fall in value meanwhile",
+    reason: "a gift can be relabelled as rent",
+    shownBy: [[FACILITY_RISKS, "lets gifts of 900,000 put off the enforcement"]],
+  },
+  6: {
+    place: "Invoice.compute",
+    move: "An operator withholds or falsifies readings, and its lessee pays less.",
+    bound: "the highest credits, or all hourly rent",
+    reason: "only the operator's hosts measure",
+    shownBy: [
+      [FACILITY_RISKS, "if the GPUs are 94.9 % available"],
+      [FACILITY_RISKS, "whose service credits can cost most"],
+    ],
+    sparedBy: [[SPARED, "invoices a listed lease without credits in full"]],
+  },
+  7: {
+    place: "Sales.buy",
+    move: "A long halt of telemetry stops the invoices, and the deal is enforced although its rent is prepaid. The lot's buyer collects that rent later.",
+    bound: "the rent that is not invoiced at the sale",
+    reason: "counting that escrow lets an operator delay enforcement indefinitely",
+    shownBy: [["findings/facility/rentOfAHalt", "whose meters are missing for seven months"]],
+    sparedBy: [[SPARED, "through seven months without meters"]],
+  },
+  8: {
+    place: "Telemetry.resolve",
+    move: "If neither the risk manager nor the administrator ever acts, a halt never ends.",
+    bound: "the escrows, deposits and payments that wait for meters",
+    reason: "an automatic end lets lessees erase rent",
+    shownBy: [["findings/telemetry/lateResolution", "holds an hourly escrow until"]],
+    sparedBy: [["findings/telemetry/lateResolution", "holds no escrow of a take-or-pay lease"]],
+  },
+  9: {
+    place: "LotValue.isKnown",
+    move: "An operator stops a listed lot or lets its evidence lapse, and the shares then have no price. A blocklisting of a facility does the same, and one of `Leases` does so in all deals.",
+    bound: "the loans, less what the shares finally pay",
+    reason: "a price would let the operator liquidate sound loans, or lend on frozen cash",
+    shownBy: [
+      [NO_PRICE, "cost the depositors 154,534"],
+      [NO_PRICE, "if the token blocklists the leases"],
+      [NO_PRICE, "after a lapse under the rule of 0.9.0"],
+      [LENDING_RISKS, "cannot be liquidated before the lot's sale"],
+      ["findings/capital/agreedEvidence", "leaves the depositors the loss of a sale at 40 %"],
+      ["findings/capital/poolAndYen", "a pool of 248 and 8 GPUs"],
+    ],
+  },
+  10: {
+    place: "LotValue._worthOf",
+    move: "An operator stops the GPUs for four days, or lets evidence above the deal's minimum lapse, and buys the liquidated shares.",
+    bound: "the posted shares' worth",
+    reason: "a second price shuts out honest bidders",
+    shownBy: [
+      ["findings/capital/agreedEvidence", "through four dark days alone"],
+      ["findings/capital/agreedEvidence", "a pool whose smallest lot has evidence class 1"],
+    ],
+  },
+  11: {
+    place: "Meters.observe",
+    move: "For about twelve days after a fire, any holder can borrow, redeem or sell to a liquidator at par.",
+    bound: "what is paid on that lot's value",
+    reason: "marking dark lots takes too much gas",
+    shownBy: [
+      [LENDING_RISKS, "a lot that burns in month 24"],
+      ["findings/capital/lendingKeeper", "burnt lot"],
+      ["findings/capital/lendingDepositor", "if she deposits after a fire"],
+    ],
+  },
+  12: {
+    place: "IncomeVault._usableWorth",
+    move: "Any lessee or operator can leave a holding without a value, which stops all redemptions.",
+    bound: "access to the vault's cash meanwhile",
+    reason: "a side pocket needs a new vault",
+    shownBy: [
+      [LENDING_RISKS, "holds up all redemptions through a standstill"],
+      [NO_PRICE, "stop a vault after"],
+    ],
+  },
+  13: {
+    place: "Holdings._partOf",
+    move: "The first depositors redeem a blocklisted facility's shares at par.",
+    bound: "that holding",
+    reason: "a refusal would lock all cash for good",
+    shownBy: [
+      [NO_PRICE, "from leaving at par after the facility is blocklisted"],
+      [LENDING_RISKS, "a facility that its token blocklists"],
+    ],
+  },
+  14: {
+    place: "Bonds.giveCover",
+    move: "An operator takes the lien on its own lot just before this call, and proves its own duplicate. A guarded deployment closes the function.",
+    bound: "the cover",
+    reason: "released programs call it",
+    shownBy: [["findings/bond/coverRedirected", "stays a risk only if"]],
+  },
+  15: {
+    place: "Enforcement.redemptionAssets",
+    move: "The sponsor lowers the call price by a staged breach, or waits until a rating expires.",
+    bound: "the equity's profit beyond the deal's table of call prices, and the fees due",
+    reason: "that table is optional",
+    shownBy: [
+      ["findings/facility/yieldToWorst", "is what a sponsor can really leave the equity"],
+      ["findings/facility/breachBeforePayoff", "makes the payoff cheaper"],
+    ],
+    sparedBy: [
+      [SPARED, "refuses the payoff of a purchase that has no call date"],
+      [SPARED, "pays a called loan's lenders in full"],
+    ],
+  },
+  16: {
+    place: "Facilities.createWithTerms",
+    move: "The operator stages a breach, so that rent repays the equity's principal and frees the lots. With `create`, the equity's holder also gets a sale's surplus. A guarded deployment closes both functions.",
+    bound: "the lots' worth",
+    reason: "released programs call them",
+    shownBy: [["findings/facility/ownerNotDeclared", "declares no owner of its hardware"]],
+    sparedBy: [["findings/facility/breachFreesTheLot", "a breach on paper gave the operator"]],
+  },
+  17: {
+    place: "Payments.collectWaiting",
+    move: "The token's issuer blocklists `Leases` while a facility has money there, however little. No date runs, so no payment is ever missed.",
+    bound: "the facility's cash and its enforcement, while the blocklisting lasts",
+    reason: "no remedy has been read yet",
+    shownBy: [["findings/facility/blocklistedLeases", "leases that their token blocklists"]],
+  },
+  18: {
+    place: "Sales.buy",
+    move: "In enforcement, any bidder buys just before the borrower's payment, which is not returned.",
+    bound: "the lot and that payment",
+    reason: "a multisig's batch avoids it",
+    shownBy: [["findings/facility/lotOnAuction", "a custodian is warned that it pays the loan off"]],
+  },
+  19: {
+    place: "Raise._draw",
+    move: "The sponsor draws after an outage, without the selling operator's new consent.",
+    bound: "the agreed price times the share of downtime",
+    reason: "the limit protects investors",
+    shownBy: [["findings/facility/soldAfterAnOutage", "if downtime has lowered the limit"]],
+  },
+  20: {
+    place: "Leases.endPurchase",
+    move: "If a seller passes an unpledged lot directly, its lessee passes it on and reclaims the price. A late hand-over strands the lot.",
+    bound: "the lot",
+    reason: "`operator lease hand-over` avoids both",
+    shownBy: [
+      ["findings/lease/lotPassedDirectly", "passes a bought lot directly"],
+      ["findings/lease/lotLeftInTheLeases", "stays a risk for a late seller"],
+    ],
+  },
+  21: {
+    place: "Bonds.slashDuplicate",
+    move: "An operator registers a GPU that its seller still lists, and anyone proves that.",
+    bound: "the bond, and the lot's value while frozen",
+    reason: "no proof shows intent",
+    shownBy: [["findings/bond/namesOfAGpu", "its whole bond of 500,000"]],
+  },
+  22: {
+    place: "Covenants.declareCountry",
+    move: "The operator breaches and cures a covenant in turn.",
+    bound: "the delay of the equity's income",
+    reason: "no contract tells staged breaches from real ones",
+    shownBy: [["findings/facility/fixedForGood", "stages and cures in turn"]],
+  },
+  23: {
+    place: "Sales.buy",
+    move: "An operator provokes an auction, which cancels all options and can end an unlisted lease.",
+    bound: "that lease and those options",
+    reason: "sham leases would otherwise bind the buyer",
+    shownBy: [["findings/lease/optionBindsTheBuyer", "holds no option against the buyer"]],
+  },
+  24: {
+    place: "Facility.buySeen",
+    move: "An operator swaps or moves GPUs without changing the evidence class.",
+    bound: "the bid",
+    reason: "the operator could otherwise void every bid",
+    shownBy: [["findings/facility/lotOnAuction", "if a swap has hidden the revocation"]],
+  },
+  25: {
+    place: "Leases.declareDefault",
+    move: "Anyone declares a default that the payee would waive. Nobody can correct an invoice, or replace a sponsor, operator, lessee or payee.",
+    bound: "the remaining rent and fees",
+    reason: "a sponsor could buy any vote on amendments",
+    shownBy: [["findings/facility/fixedForGood", "what nobody can change in a running deal"]],
+  },
+  26: {
+    place: "Telemetry.setConfig",
+    move: "An oracle serves without a standing bond, or a quorum files false meters that no proof can refute.",
+    bound: "the bonds that are not forfeited",
+    reason: "meters cannot be proven on-chain, and `govern` checks bonds",
+    shownBy: [["findings/bond/oracleUnbondsAhead", "loses it if the withdrawal was requested"]],
+  },
+  27: {
+    place: "Registry.attest",
+    move: "An auditor attests an accomplice's copy of a lot at a higher level, or after shortening the original's evidence. The original is then at fault.",
+    bound: "the lot's bond and cover, and its value while frozen",
+    reason: "the remedy slashed honest repairs",
+    shownBy: [["findings/bond/auditorShortensTheEvidence", "Stated risk of an auditor's key"]],
+  },
+  28: {
+    place: "Raise._draw",
+    move: "An auditor or a quorum fills the reports' 350 places for good, and a sponsor draws on a lot that waits.",
+    bound: "that lot's hourly rent, credits and appraised value",
+    reason: "dismissing lots is a graver power",
+    shownBy: [["findings/telemetry/waitingLotLosesItsValue", "A lot that waits for a place"]],
+  },
+  29: {
+    place: "Registry.proveDuplicate",
+    move: "An operator registers GPUs by serial, and again by UUID or attestation id.",
+    bound: "one advance",
+    reason: "only an auditor can match the names",
+    shownBy: [["findings/bond/namesOfAGpu", "under another of its names"]],
+  },
+  30: {
+    place: "Bonds.settleLoss",
+    move: "Anyone proves one duplicate GPU, and the cover pays any senior loss. Only facilities wait for a hearing.",
+    bound: "the cover",
+    reason: "no contract knows a loss's cause",
+    shownBy: [["findings/bond/coverWithoutALoss", "pays the seniors what they lack at the close"]],
+  },
+  31: {
+    place: "Markets.borrow",
+    move: "A holder borrows at par while a standstill, a lagging rating or short rents hide a default.",
+    bound: "the loan",
+    reason: "77 % is a released default; guarded deployments use 50 %",
+    shownBy: [
+      [LENDING_RISKS, "with a standstill of"],
+      [LENDING_RISKS, "a lessee that pays 76 % of two invoices"],
+      ["findings/capital/lendingLosses", "lenders' losses at an LLTV of 50 %"],
+    ],
+  },
+  32: {
+    place: "Valuation.classPriceWad",
+    move: "Before a half-yearly date or a balloon, anyone liquidates loans although all rent is paid.",
+    bound: "the dip and the liquidation bonus",
+    reason: "paid rent could return to its payer",
+    shownBy: [["findings/capital/lendingWarnings", "liquidates a loan on a tranche that is paid in full"]],
+  },
+  33: {
+    place: "Stops.stop",
+    move: "A seller locks its buyer out, and signs the hours as available.",
+    bound: "the hours' price and their rise in value",
+    reason: "a buyer who could leave an auctioned term freely would hold a free option",
+    shownBy: [
+      ["findings/compute/forwardComplaint", "a complaint about auctioned hours"],
+      ["findings/compute/absentBuyer", "an absent buyer who is locked out"],
+    ],
+  },
+};

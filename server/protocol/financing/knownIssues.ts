@@ -1,0 +1,131 @@
+// The high and medium defects of the contracts, and the deals that each can hurt. `deal --check`, the facility's page
+// and docs/rules/known-issues.md all come from this table. A number is never used again.
+
+/** The terms of a deal that decide its exposure, as they are at its closing. */
+export interface SetUp {
+  /** Undefined if the deal declares no owner. It may then be a loan or a purchase in effect, and counts as both. */
+  readonly ownership: "loan" | "purchase" | undefined;
+  readonly isCallable: boolean;
+  /** More than one lot can be pledged. */
+  readonly isPool: boolean;
+  /** A lot has no listed lease. Only a take-or-pay lease can be listed, so any lot with hourly rent is one. */
+  readonly hasUnlistedLease: boolean;
+  /** A listed lease has service credits or an efficiency clause. */
+  readonly hasCredits: boolean;
+}
+
+const isPurchase = ({ ownership }: SetUp) => ownership !== "loan";
+
+/** Kinds of deals. A deal may be left out of a high issue only where a test shows that the move fails on it. */
+export const DEAL_KINDS = {
+  "all deals": () => true,
+  loans: ({ ownership }) => ownership !== "purchase",
+  purchases: isPurchase,
+  pools: ({ isPool }) => isPool,
+  "purchases and pools": (setUp) => isPurchase(setUp) || setUp.isPool,
+  "callable purchases": (setUp) => isPurchase(setUp) && setUp.isCallable,
+  "purchases with an unlisted lease": (setUp) => isPurchase(setUp) && setUp.hasUnlistedLease,
+  "unlisted leases": ({ hasUnlistedLease }) => hasUnlistedLease,
+  "credits and unlisted leases": ({ hasCredits, hasUnlistedLease }) => hasCredits || hasUnlistedLease,
+  "deals without a declared owner": ({ ownership }) => ownership === undefined,
+} satisfies Record<string, (setUp: SetUp) => boolean>;
+
+/** What can be added to any deal after its closing. */
+export const USES = {
+  lending: { en: "loans against shares", ja: "持分を担保とする借入" },
+  vault: { en: "the vault", ja: "ボールト" },
+  insurance: { en: "on-chain insurance", ja: "オンチェーンの保険" },
+  hours: { en: "GPU-hours", ja: "GPU時間の販売" },
+};
+
+export type Use = keyof typeof USES;
+
+export interface KnownIssue {
+  readonly number: number;
+  readonly severity: "high" | "medium";
+  /** The deals that it can hurt, or the uses without which it hurts none. */
+  readonly exposed: keyof typeof DEAL_KINDS | readonly Use[];
+  readonly title: Readonly<Record<"en" | "ja", string>>;
+}
+
+const makeIssue =
+  (severity: KnownIssue["severity"]) =>
+  (number: number, exposed: KnownIssue["exposed"], en: string, ja: string): KnownIssue => ({
+    number,
+    severity,
+    exposed,
+    title: { en, ja },
+  });
+const [high, medium] = [makeIssue("high"), makeIssue("medium")];
+
+export const KNOWN_ISSUES: readonly KnownIssue[] = [
+  high(1, "purchases and pools", "A feigned casualty frees a lot", "滅失を装ってロットを解放できます"),
+  high(
+    2,
+    "purchases with an unlisted lease",
+    "A staged breach brings the sale forward",
+    "意図的な違反で売却を早められます",
+  ),
+  high(3, "all deals", "A lone bidder sets the price", "入札者が一人だと価格を決められます"),
+  high(4, "pools", "A pool cannot sell an idle lot", "複数ロットの案件は遊休ロットを売却できません"),
+  high(5, "all deals", "Gifts put off enforcement", "資金の贈与で担保権の実行を遅らせられます"),
+  high(6, "credits and unlisted leases", "Faked downtime lowers the rent", "停止を装って賃料を減らせます"),
+  high(7, "unlisted leases", "A lot's buyer gets earlier hourly rent", "過去の従量賃料がロットの買主に渡ります"),
+  high(
+    8,
+    "unlisted leases",
+    "An unresolved halt holds hourly escrows",
+    "報告の停止が続くと従量賃料の前払金が戻りません",
+  ),
+  high(9, ["lending"], "An operator can block liquidations", "GPU事業者は清算を妨げられます"),
+  high(10, ["lending"], "An operator can lower the shares' price", "GPU事業者は持分の価格を下げられます"),
+  high(11, ["lending", "vault"], "Burnt GPUs keep their value for days", "焼失したGPUの評価額が何日も残ります"),
+  high(12, ["vault"], "One holding can stop the vault", "一つの保有銘柄でボールト全体が止まります"),
+  high(13, ["vault"], "The vault ignores a blocklisting", "ボールトはブロックリストへの登録を考慮しません"),
+  high(14, ["insurance"], "An operator can take an insurer's cover", "GPU事業者は保険金を横取りできます"),
+  high(15, "callable purchases", "A call takes the equity's profit", "期限前償還で劣後持分の利益が奪われます"),
+  high(
+    16,
+    "deals without a declared owner",
+    "The operator keeps hardware for nothing",
+    "GPU事業者がハードウェアを無償で手に入れます",
+  ),
+  high(
+    17,
+    "all deals",
+    "Blocklisted leases stop payment dates and defaults",
+    "リースのコントラクトがブロックリストに載ると分配も担保権の実行も止まります",
+  ),
+  medium(18, "loans", "A bid can precede a payoff", "一括返済より先にロットが落札されることがあります"),
+  medium(19, "purchases", "Downtime lowers a purchase's price", "停止時間によって買取価格が下がります"),
+  medium(20, "unlisted leases", "A lessee can keep lot and price", "リース先がロットと代金の両方を得ることがあります"),
+  medium(21, "all deals", "One used GPU forfeits a whole bond", "中古GPU一枚で履行保証金の全額を失います"),
+  medium(22, "purchases", "A cash trap can be kept up", "資金留保を意図的に続けられます"),
+  medium(23, "all deals", "A provoked sale ends a lessee's rights", "意図的な売却でリース先の権利が消えます"),
+  medium(24, "all deals", "A bid misses a swap", "入札はGPUの入れ替えを検知しないことがあります"),
+  medium(25, "all deals", "Parties, invoices and defaults are final", "当事者、請求書、債務不履行は変更できません"),
+  medium(26, "all deals", "An oracle can escape its penalty", "オラクルは没収を免れることがあります"),
+  medium(27, "all deals", "An auditor can frame a lot", "監査人は正当なロットを凍結させられます"),
+  medium(28, "all deals", "A lot can stay without a meter", "ロットが計測されないままになることがあります"),
+  medium(29, "all deals", "A GPU can be pledged under two names", "GPUを別の名前で二重に担保提供できます"),
+  medium(30, ["insurance"], "An insurer pays an unrelated loss", "保険者が無関係な損失を負担します"),
+  medium(31, ["lending"], "Loans at 77 % outrun their price", "77%の借入では価格の反映が間に合いません"),
+  medium(32, ["lending"], "A sound tranche can dip below par", "健全なトランシェが額面を下回ることがあります"),
+  medium(33, ["hours"], "No contract sees a buyer's login", "コントラクトは買い手がログインできるかを確認できません"),
+];
+
+/** The numbers of the issues that can hurt a deal without any further use of it. */
+export function listExposures(setUp: SetUp): number[] {
+  const isExposed = ({ exposed }: KnownIssue) => typeof exposed === "string" && DEAL_KINDS[exposed](setUp);
+  return KNOWN_ISSUES.filter(isExposed).map(({ number }) => number);
+}
+
+/** Each use, with the numbers of the issues that it adds to any deal. */
+export function listUses() {
+  return (Object.keys(USES) as Use[]).map((use) => ({
+    words: USES[use],
+    numbers: KNOWN_ISSUES.filter(({ exposed }) => typeof exposed !== "string" && exposed.includes(use)).map(
+      ({ number }) => number,
+    ),
+  }));
+}

@@ -1,0 +1,58 @@
+import { List, Stack, Text } from "@mantine/core";
+import { KNOWN_ISSUES, listUses } from "../../../../server/protocol/financing/knownIssues.ts";
+import type { Facility } from "../../../../server/schemas/api.ts";
+import { Fold } from "../../../components/Fold.tsx";
+import { inBoth, useLanguage, useWords } from "../../../language.tsx";
+
+const issueWords = inBoth({
+  en: {
+    title: (numbers: string) => `Known issues of the contracts: ${numbers}`,
+    lead: "These defects can hurt a deal with this facility's terms. The manual's page “Known issues” says who can cause each, and the most that it can cost. Contracts of earlier versions have more.",
+    high: "High",
+    medium: "Medium",
+    further: (use: string, numbers: string) => `With ${use}, also ${numbers}.`,
+  },
+  ja: {
+    title: (numbers) => `コントラクトの既知の問題：${numbers}`,
+    lead: "この案件の条件では、次の不具合の影響を受けるおそれがあります。誰が引き起こせるかと損失の上限は、マニュアルの「Known issues」にあります。旧版のコントラクトには、このほかにも不具合があります。",
+    high: "重要度：高",
+    medium: "重要度：中",
+    further: (use, numbers) => `${use}を利用する場合は、さらに：${numbers}`,
+  },
+});
+
+/** The known defects of the contracts that a facility's terms expose it to. */
+export function KnownIssues({ facility }: { facility: Facility }) {
+  const words = useWords(issueWords);
+  const { language } = useLanguage();
+  const issues = KNOWN_ISSUES.filter(({ number }) => facility.knownIssues.includes(number));
+  const { high = [], medium = [] } = Object.groupBy(issues, ({ severity }) => severity);
+  return (
+    <Fold id="known-issues" title={words.title(facility.knownIssues.join(", "))} lead={words.lead} isSection>
+      <Stack gap="md">
+        {[
+          { heading: words.high, group: high },
+          { heading: words.medium, group: medium },
+        ].map(({ heading, group }) => (
+          <div key={heading}>
+            <h3>{heading}</h3>
+            <List type="ordered" size="sm" spacing={4} mt="xs" withPadding>
+              {group.map(({ number, title }) => (
+                <List.Item key={number} value={number}>
+                  {title[language]}
+                </List.Item>
+              ))}
+            </List>
+          </div>
+        ))}
+        <div>
+          {listUses().map(({ words: use, numbers }) => (
+            <Text key={use.en} size="sm">
+              {words.further(use[language], numbers.join(", "))}
+            </Text>
+          ))}
+        </div>
+      </Stack>
+    </Fold>
+  );
+}
