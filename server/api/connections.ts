@@ -1,4 +1,3 @@
-import type { ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 
 import { clientOf, type Api } from "./http.ts";
@@ -10,8 +9,6 @@ import { clientOf, type Api } from "./http.ts";
 export function limitConnections(app: Api, maxCount: number): void {
   const addresses = new Map<Socket, string>();
   const byAddress = new Map<string, Set<Socket>>();
-  /** The answers to pipelined requests, while they wait for those before them. */
-  const queued = new WeakMap<Socket, Set<ServerResponse>>();
 
   const forget = (socket: Socket) => {
     const address = addresses.get(socket);
@@ -31,22 +28,13 @@ export function limitConnections(app: Api, maxCount: number): void {
 
   app.server.on("connection", (socket) => {
     let most = count(socket, clientOf({ ip: socket.remoteAddress }));
-    queued.set(socket, new Set());
-    socket.once("close", () => {
-      forget(socket);
-      // Node never closes these, so the limits that wait for that would hold their places for good.
-      for (const answer of queued.get(socket)!) answer.destroy().emit("close");
-    });
+    socket.once("close", () => forget(socket));
     if (addresses.size <= maxCount) return;
     for (const sockets of byAddress.values()) if (sockets.size > most.size) most = sockets;
     forget([...most].at(-1)!.destroy());
   });
 
-  app.addHook("onRequest", (request, { raw }, next) => {
-    if (raw.socket === null) {
-      const waiting = queued.get(request.socket)?.add(raw);
-      raw.once("socket", () => waiting?.delete(raw));
-    }
+  app.addHook("onRequest", (request, _reply, next) => {
     if (forget(request.socket)) count(request.socket, clientOf(request));
     next();
   });

@@ -34,7 +34,7 @@ describe("answers that an address does not read", function () {
   /** The streams of published files, which never end. */
   let streams: PassThrough[];
 
-  const start = async (kind: object = { isOracle: true }) => {
+  const start = async (kind: object = { isOracle: true }, logLevel = "silent") => {
     [folder, sockets, streams] = [mkdtempSync(join(tmpdir(), "rackbond-unread-")), [], []];
     const room = await openEvidenceRoom({ folder });
     await room.keep(1n, SIGNED, true);
@@ -50,7 +50,7 @@ describe("answers that an address does not read", function () {
       // More than the buffers of a connection take.
       identity: async (anchor) => ({ ...(await sample.identity(anchor)), anchor: "a".repeat(16 * MIB) }),
     });
-    app = await buildApp({ config: testConfig({ proxyCount: "1", maxStreams: "10" }), sources, ...kind });
+    app = await buildApp({ config: testConfig({ proxyCount: "1", maxStreams: "10", logLevel }), sources, ...kind });
     url = await listen(app, "127.0.0.1", 0);
   };
   afterEach(async () => {
@@ -110,6 +110,18 @@ describe("answers that an address does not read", function () {
     for (const last of [11, 12, 13, 14]) expect(countOf(await stall(33, FILE, `127.0.1.${last}`), 200)).to.equal(32);
     expect(await stall(4, FILE, HONEST)).to.deep.equal([200, 200, 200, 200]);
     await until(() => countOpen() === 128, "the end of four of the others' answers");
+  });
+
+  it("count however small they are, if they wait behind another on their connection", async () => {
+    const lines: string[] = [];
+    await start({ logTo: { write: (line: string) => lines.push(line) } }, "info");
+    await stall(31, FILE);
+    const { socket, status } = askWithoutReading(url, [FILE], GREEDY);
+    sockets.push(socket);
+    expect(await status).to.equal(200);
+    socket.write(`GET /v1/summary HTTP/1.1\r\nhost: x\r\nx-forwarded-for: ${GREEDY}\r\n\r\n`);
+    await until(() => lines.some((line) => line.includes("Answer_TooManyUnread")), "the refusal of the page");
+    expect(countOpen()).to.equal(32);
   });
 
   it("hold no room and no stream of events after their connection has closed, also if they were pipelined", async () => {
