@@ -69,6 +69,7 @@ describe("The summary of a deal file", () => {
       vendorTies: [{ vendor: "Maker", kind: "stake" }],
     },
     { lots: [...fileWith().lots, ...fileWith().lots] },
+    { ownership: "purchase", callableMonth: 1 },
     { asOf: "2027-06-01", lease: { prepayment: { amount: 1 }, reletting: { gpuHourRate: 2, months: 3 } } },
     { classes: [1, 2].map(() => ({ principal: "300k", coupon: "8%" })) },
   ];
