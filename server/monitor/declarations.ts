@@ -4,7 +4,7 @@ import { Compile } from "typebox/compile";
 import { readSettingsFile } from "../base/jsonFile.ts";
 import { strict } from "../protocol/schemaTypes.ts";
 import { LIFE_MONTH_COUNT } from "../schemas/papers.ts";
-import { PlanSchema } from "../schemas/plan.ts";
+import { PLAN_MARKS, PlanSchema } from "../schemas/plan.ts";
 import { FIRST_LOAN, ScheduledHostSchema, type Schedule, type ScheduledHost } from "../schemas/schedule.ts";
 import { hasFile, pathIn, termsIn, writeJson } from "./folder.ts";
 
@@ -190,7 +190,7 @@ export function schedulesIn(declared: Declarations, period: Period): Schedule[] 
         .flatMap(({ spans, gpus }) => (spans.at(-1)!.untilAt === undefined ? gpus : []))
         .flatMap(({ uuid }) => exclusions.get(uuid) ?? [])
         .flatMap(({ uuid, reason, fromAt }) => (reason === "" ? [] : { uuid, reason, fromAt })),
-      plan: plan ? { ...plan, usesCatalogue: true } : undefined,
+      plan: plan ? { ...plan, ...PLAN_MARKS } : undefined,
     };
     // It must equal what is read back from its file, where nothing is undefined.
     return hosts.length === 0 ? [] : (JSON.parse(JSON.stringify(schedule)) as Schedule);

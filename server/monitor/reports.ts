@@ -16,6 +16,7 @@ import type { Figures } from "../readmodel/collateral/figures.ts";
 import type { CollateralReport } from "../readmodel/collateral/report.ts";
 import type { Sources } from "../readmodel/readmodel.ts";
 import type { LoanAmounts } from "../schemas/monitor.ts";
+import { PLAN_MARKS } from "../schemas/plan.ts";
 import { FIRST_LOAN, type Schedule } from "../schemas/schedule.ts";
 import { declarationsOf, loansAt, schedulesOf } from "./declarations.ts";
 import { exclusively, termsIn, writeJson, type Say } from "./folder.ts";
@@ -97,9 +98,9 @@ export function inputsOf(folder: string, { loanId, month }: SavedMonth) {
   return { earlier, schedule: schedulesOf(folder, monthOf(month)).find((one) => one.loanId === loanId) };
 }
 
-/** A plan's `usesCatalogue` follows from the version that saved the month, and nobody declares it. */
+/** A plan's marks follow from the version that saved the month, and nobody declares them. */
 function declaredIn(schedule: Schedule | undefined) {
-  return schedule?.plan === undefined ? schedule : { ...schedule, plan: { ...schedule.plan, usesCatalogue: true } };
+  return schedule?.plan === undefined ? schedule : { ...schedule, plan: { ...schedule.plan, ...PLAN_MARKS } };
 }
 
 /** Saves a month again, beside `last`, with what is declared now. */

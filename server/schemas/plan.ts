@@ -10,6 +10,8 @@ export const PlanSchema = Type.Object({
   currency: Type.String(),
   /** Absent in a month that version 0.7.0 or earlier saved, whose audit compares the models' names as they are written. */
   usesCatalogue: Type.Optional(Type.Boolean()),
+  /** Absent in a month that version 0.9.0 or earlier saved, whose audit knows no cards such as a TITAN or a Radeon PRO. */
+  knowsCards: Type.Optional(Type.Boolean()),
   useBps: Figure,
   /** The part of the market curve value that a forced sale brings. */
   bidBps: Figure,
@@ -49,3 +51,6 @@ export const PlanSchema = Type.Object({
 });
 
 export type Plan = Static<typeof PlanSchema>;
+
+/** How a month that this version saves compares the models' names. */
+export const PLAN_MARKS = { usesCatalogue: true, knowsCards: true } as const;

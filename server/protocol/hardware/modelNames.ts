@@ -7,19 +7,21 @@ import { catalogued, isSameModel } from "./gpuModels.ts";
 export const MAX_MODEL_LENGTH = 120;
 
 /** The words that name a series, such as H100. Other words count too, if they follow the vendor's name. */
-const SERIES = new RegExp(
-  `\\b(?:${[
-    "A(?:2|10G?|16|30|40|[18]00|[1-6][05]00)|H(?:20|[128]00)|GH200|G?B[123]00|L(?:[24]0?|40S)|T4|V100S?|P(?:40?|100)",
-    "MI\\d{2,3}[APX]?|GAUDI ?\\d",
-    "(?:RTX|GTX?|RX) ?(?:PRO ?)?A?\\d{3,4}(?: ?(?:TI|SUPER|ADA|D|XTX?))*",
-    // Cards for desktops, displays and mining. A server can be called Titan too.
-    "(?<=(?:NVIDIA|GEFORCE|GTX) )TITAN|TITAN(?= (?:V|XP?|Z|RTX)\\b)|CMP ?\\d{2,3}HX|NVS ?\\d{3,4}|(?<=GEFORCE )MX ?\\d{3}",
-    "(?<=RADEON )(?:VII|RX VEGA|(?:AI )?PRO (?:VII|[RVW]X? ?\\d{3,4}))|ARC (?:PRO )?[AB]\\d{2,3}|(?<=GPU )(?:MAX|FLEX) \\d{3,4}",
-    // Some drivers give the number of the circuit board, such as PG509, in place of a model.
-    "(?<=(?:NVIDIA|TESLA|QUADRO) )(?!PG)[A-Z]{1,2}\\d{1,4}[A-Z]?",
-  ].join("|")})\\b`,
-  "g",
-);
+const NUMBERED = [
+  "A(?:2|10G?|16|30|40|[18]00|[1-6][05]00)|H(?:20|[128]00)|GH200|G?B[123]00|L(?:[24]0?|40S)|T4|V100S?|P(?:40?|100)",
+  "MI\\d{2,3}[APX]?|GAUDI ?\\d",
+  "(?:RTX|GTX?|RX) ?(?:PRO ?)?A?\\d{3,4}(?: ?(?:TI|SUPER|ADA|D|XTX?))*",
+  // Some drivers give the number of the circuit board, such as PG509, in place of a model.
+  "(?<=(?:NVIDIA|TESLA|QUADRO) )(?!PG)[A-Z]{1,2}\\d{1,4}[A-Z]?",
+];
+/** Cards for desktops, displays and mining. A server can be called Titan too, and a cluster ARC. */
+const CARDS = [
+  "(?<=(?:NVIDIA|GEFORCE|GTX) )TITAN|TITAN(?= (?:V|XP?|Z|RTX)\\b)|CMP ?\\d{2,3}HX|NVS ?\\d{3,4}|(?<=GEFORCE )MX ?\\d{3}",
+  "(?<=RADEON )(?:VII|RX VEGA|(?:AI )?PRO (?:VII|[RVW]X? ?\\d{3,4}))|ARC (?:PRO [AB]\\d{2}|[AB][357][1-9]0)|(?<=GPU )(?:MAX|FLEX) \\d{3,4}",
+];
+/** Audits of saved months compare names with these two, so a further series needs a new mark in the plan. */
+export const SERIES = new RegExp(`\\b(?:${[...NUMBERED, ...CARDS].join("|")})\\b`, "g");
+export const SERIES_WITHOUT_CARDS = new RegExp(`\\b(?:${NUMBERED.join("|")})\\b`, "g");
 const BRAND = /\b(?:NVIDIA|TESLA|QUADRO|GEFORCE|RTX|[DH]GX|INSTINCT|RADEON|SXM\d?|NVL|HBM\d?E?)\b/;
 const DETAILS = /\b(?:AMD|INTEL(?: R)?|DATA CENTER|PCIE|OAM|VF|GPU|ACCELERATOR|MEMORY|TENSOR CORE|\d+ ?GB?)\b/g;
 /** The driver names these SXM modules without their form. */
@@ -60,9 +62,9 @@ export function isModelName(text: string): boolean {
   return rest !== words && (BRAND.test(words) || rest.replace(DETAILS, "").trim() === "");
 }
 
-function traitsOf(name: string) {
+function traitsOf(name: string, known: RegExp) {
   const words = wordsOf(name);
-  const series = (words.match(SERIES) ?? []).map((one) => one.replace(/RTX| /g, ""));
+  const series = (words.match(known) ?? []).map((one) => one.replace(/RTX| /g, ""));
   // The only H200 for a PCIe slot is the NVL.
   const isNvl = /\bNVL\b|\bH200\b.*\bPCIE\b/.test(words);
   const form = SXM.test(words) ? "SXM" : isNvl ? "NVL" : /\bPCIE\b/.exec(words)?.[0];
@@ -85,26 +87,28 @@ function usualWordsOf(name: string): string {
  * editions under a series' short name, such a name does not say which it is. Nor does an RTX PRO without its
  * generation, since the driver calls the ordinary card "RTX PRO 4500 Blackwell".
  */
-function editionOf(name: string): string | undefined {
+function editionOf(name: string, known: RegExp): string | undefined {
   const words = wordsOf(name);
   const edition = Object.entries(EDITIONS).find(([, suffix]) => suffix.test(words))?.[0];
-  const hasEditions = words.match(SERIES)?.some((series) => catalogued(series)?.name.endsWith(" Edition"));
+  const hasEditions = words.match(known)?.some((series) => catalogued(series)?.name.endsWith(" Edition"));
   const isBare = /\bRTX ?PRO(?!.*BLACKWELL)/.test(words);
   return edition ?? (hasEditions === true || isBare ? undefined : "workstation");
 }
 
 /** Whether two names cannot mean one model, because they differ in series, edition, form or memory. */
-export function isOtherModel(name: string, otherName: string): boolean {
+export function isOtherModel(name: string, otherName: string, known = SERIES): boolean {
   if (isSameModel(name, otherName)) return false;
   const names = [name, otherName];
-  const [edition, other] = names.map((one) => (traitsOf(one).series.length === 0 ? undefined : editionOf(one)));
+  const [edition, other] = names.map((one) =>
+    traitsOf(one, known).series.length === 0 ? undefined : editionOf(one, known),
+  );
   const isOtherEdition = edition !== undefined && other !== undefined && edition !== other;
-  return isOtherEdition || hasOtherTraits(usualWordsOf(name), usualWordsOf(otherName));
+  return isOtherEdition || hasOtherTraits(usualWordsOf(name), usualWordsOf(otherName), known);
 }
 
 /** Whether two names differ in series, form or memory as they are written, without the catalogue. */
-export function hasOtherTraits(name: string, otherName: string): boolean {
-  const [one, other] = [traitsOf(name), traitsOf(otherName)];
+export function hasOtherTraits(name: string, otherName: string, known = SERIES): boolean {
+  const [one, other] = [traitsOf(name, known), traitsOf(otherName, known)];
   if (one.series.length === 0 || other.series.length === 0) return false;
   return (
     !one.series.some((series) => other.series.includes(series)) ||

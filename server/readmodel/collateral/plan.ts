@@ -1,4 +1,10 @@
-import { gpusText, hasOtherTraits, isOtherModel } from "../../protocol/hardware/modelNames.ts";
+import {
+  gpusText,
+  hasOtherTraits,
+  isOtherModel,
+  SERIES,
+  SERIES_WITHOUT_CARDS,
+} from "../../protocol/hardware/modelNames.ts";
 import { counted } from "../../protocol/plural.ts";
 import { allocationBasis } from "../../protocol/telemetry/basis.ts";
 import type { Plan } from "../../schemas/plan.ts";
@@ -54,10 +60,11 @@ function tableOf(name: string, title: string, column: string, lines: readonly Li
 }
 
 /** Compares the pledged GPUs with the planned ones, model by model. */
-function fleetOf({ lots, usesCatalogue }: Plan, { holdings }: Actuals) {
+function fleetOf({ lots, usesCatalogue, knowsCards }: Plan, { holdings }: Actuals) {
   const isOther = usesCatalogue === true ? isOtherModel : hasOtherTraits;
+  const known = knowsCards === true ? SERIES : SERIES_WITHOUT_CARDS;
   const lotOf = (name: string) =>
-    lots.find(({ model }) => model === name) ?? lots.find(({ model }) => !isOther(model, name));
+    lots.find(({ model }) => model === name) ?? lots.find(({ model }) => !isOther(model, name, known));
   const matchedCount = total([...Map.groupBy(lots, ({ model }) => model)], ([model, own]) =>
     Math.min(countOf(own), countOf(holdings.filter(({ modelName }) => lotOf(modelName)?.model === model))),
   );

@@ -3,7 +3,7 @@ import { expect } from "chai";
 import { compareInventory, readInventory } from "../../../server/audit/inventory.ts";
 import { RowDescriber } from "../../../server/protocol/hardware/describedRows.ts";
 import { GPU_CATALOGUE, wattsOf } from "../../../server/protocol/hardware/gpuModels.ts";
-import { isOtherModel } from "../../../server/protocol/hardware/modelNames.ts";
+import { isModelName, isOtherModel } from "../../../server/protocol/hardware/modelNames.ts";
 import { readDeviceTable } from "../../../server/protocol/telemetry/deviceTable.ts";
 import { textOfPoint } from "../../../server/protocol/telemetry/nodePoint.ts";
 import { nodeKeyOf } from "../../../world/cast.ts";
@@ -67,6 +67,10 @@ describe("a GPU model", () => {
     for (const one of MODELS)
       for (const other of MODELS)
         expect(isOtherModel(one.name, other.name), `${one.name}, ${other.name}`).to.equal(one.model !== other.model);
+  });
+
+  it("is not read from the name of a host in a cluster called ARC", () => {
+    for (const name of ["arc-a100", "arc-b200", "arc-b12"]) expect(isModelName(name), name).to.equal(false);
   });
 
   it("is not contradicted by a name that says less, or nothing", () => {

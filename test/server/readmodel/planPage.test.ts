@@ -8,7 +8,7 @@ import { planOf } from "../../../server/model/risk/plan.ts";
 import type { PaperCell } from "../../../server/readmodel/audit/paperTable.ts";
 import { planTables, type Actuals } from "../../../server/readmodel/collateral/plan.ts";
 import { NO_USE } from "../../../server/readmodel/collateral/use.ts";
-import { PlanSchema, type Plan } from "../../../server/schemas/plan.ts";
+import { PLAN_MARKS, PlanSchema, type Plan } from "../../../server/schemas/plan.ts";
 import { dealWith, type Changes } from "../model/deal/files.ts";
 
 const at = (day: string) => Date.parse(day) / 1000;
@@ -137,6 +137,21 @@ describe("the plan page of a monthly report", () => {
     ] as const;
     expect(pairs.map(([planned, held]) => hasOther(planned, held, { usesCatalogue: true }))).to.eql([false, true]);
     expect(pairs.map(([planned, held]) => hasOther(planned, held))).to.eql([true, false]);
+  });
+
+  it("knows cards for desktops, displays and mining, except in a month that was saved without them", () => {
+    const pairs = [
+      ["NVIDIA H100", "NVIDIA TITAN V"],
+      ["NVIDIA CMP 170HX", "NVIDIA A100-SXM4-80GB"],
+      ["AMD Radeon PRO W7900", "AMD Radeon PRO W7800"],
+    ] as const;
+    for (const [model, modelName] of pairs) {
+      const lots = PLAN.lots.map((lot) => ({ ...lot, model }));
+      const hasOther = (marks: Partial<Plan>) =>
+        "Other model" in pageOf({ holdings: [{ ...HOLDING, modelName }] }, { ...PLAN, lots, ...marks });
+      const saved = [{}, { usesCatalogue: true }, PLAN_MARKS];
+      expect(saved.map(hasOther), modelName).to.eql([false, false, true]);
+    }
   });
 
   it("says that the use may be too low if GPUs were busy without a label", () => {
