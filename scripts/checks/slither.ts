@@ -22,12 +22,17 @@ const SOLC_PLATFORM = 1;
 
 /**
  * Slither fails to resolve some calls through `using`, so its copy of the sources spells them out, with the same meaning
- * and lines. It takes a sum's type from the narrower first operand, and misses the reentrancy guard's library.
+ * and lines. It takes a sum's type from the narrower first operand, and misses the reentrancy guard's library. It
+ * also reads a conditional only inside a function.
  */
 const SPELLINGS: readonly (readonly [RegExp, string])[] = [
   [/\((book\.postedShares|_register\.supplyShares|holding\.shares)( [-+] [-+\w ]+\)\.toUint)/g, "(uint256($1)$2"],
   [/(_reentrancyGuardStorageSlot\(\))\.asBoolean\(\)\.tload\(/g, "TransientSlot.tload(TransientSlot.asBoolean($1)"],
   [/(_reentrancyGuardStorageSlot\(\))\.asBoolean\(\)\.tstore\(/g, "TransientSlot.tstore(TransientSlot.asBoolean($1), "],
+  [
+    /(immutable MAX_LOT_COUNT =) (.*)/g,
+    "$1 _maxLots(); function _maxLots() private view returns (uint256) { return $2 }",
+  ],
 ];
 
 interface Report {
