@@ -3,6 +3,7 @@ import { formatUnits } from "ethers";
 import { readTokenStatus } from "../../actions/stablecoin/tokenStatus.ts";
 import { Failure } from "../../base/failure.ts";
 import { inTurn } from "../../chain/events.ts";
+import { slashesFallenCounters } from "../../older/marks.ts";
 import { buildBondCheck, buildCheckApproval, CHECK_ASSETS, isSameCall } from "../../protocol/bondChecks.ts";
 import { answerOr, INTERFACES } from "../../protocol/contracts.ts";
 import { accessOf, proposalId, type Governance, type OfficeCall } from "./authority.ts";
@@ -23,10 +24,27 @@ interface Coming {
   readonly state: "standing" | "leaving" | "short";
 }
 
+const OLDER_FAULTS =
+  "With this deployment's Faults, oracles that leave can have their successors slashed. Replace it first, with `rackbond deploy faults`.";
+
+/** A warning for a change of the oracles beside the Faults of 0.9.0 or earlier. */
+export async function warnOfOlderFaults(
+  { contracts, deployment }: Governance,
+  acts: readonly Act[],
+): Promise<Additions> {
+  const act = findAppointment(deployment.addresses.telemetry, acts);
+  const isExposed = act !== undefined && act.verb !== "cancel" && (await listComing(contracts, act)).length > 0;
+  return { calls: [], warnings: isExposed && (await slashesFallenCounters(contracts.faults)) ? [OLDER_FAULTS] : [] };
+}
+
+function findAppointment(telemetry: string, acts: readonly Act[]): Act | undefined {
+  return acts.findLast(({ to, data }) => to === telemetry && data.startsWith(SET_CONFIG.selector));
+}
+
 /** The calls that go with a `setConfig` among these acts. Refuses a new oracle that has asked for its bond back. */
 export async function planBondChecks(governance: Governance, from: string, acts: readonly Act[]): Promise<Additions> {
   const { addresses } = governance.deployment;
-  const act = acts.findLast(({ to, data }) => to === addresses.telemetry && data.startsWith(SET_CONFIG.selector));
+  const act = findAppointment(addresses.telemetry, acts);
   const coming = act === undefined ? [] : await readComing(governance, act);
   if (act === undefined || coming.length === 0) return { calls: [], warnings: [] };
   const proposer = act.proposer ?? from;
@@ -88,8 +106,8 @@ function judgeBonds(coming: readonly Coming[]): string[] {
     );
 }
 
-/** The oracles that a call of `setConfig` adds. None if the deployment asks for no bond. */
-async function readComing({ contracts: { bonds, telemetry } }: Governance, { data }: OfficeCall): Promise<Coming[]> {
+/** The oracles that a call of `setConfig` adds. */
+async function listComing({ telemetry }: Governance["contracts"], { data }: OfficeCall): Promise<string[]> {
   let named: Set<string>;
   try {
     named = new Set(INTERFACES.telemetry.decodeFunctionData(SET_CONFIG, data)[0] as string[]);
@@ -97,7 +115,13 @@ async function readComing({ contracts: { bonds, telemetry } }: Governance, { dat
     return []; // A malformed proposal must be cancellable too.
   }
   const signers = await telemetry.signers();
-  const coming = [...named].filter((signer) => !signers.includes(signer));
+  return [...named].filter((signer) => !signers.includes(signer));
+}
+
+/** The same with their bonds. None if the deployment asks for no bond. */
+async function readComing({ contracts }: Governance, call: OfficeCall): Promise<Coming[]> {
+  const { bonds } = contracts;
+  const coming = await listComing(contracts, call);
   const requiredAssets = coming.length === 0 ? 0n : await answerOr(bonds.requiredOracleAssets(), 0n);
   if (requiredAssets === 0n) return [];
   return await inTurn(coming, async (signer): Promise<Coming> => {
