@@ -79,8 +79,8 @@ export const ISSUE_DETAILS: Readonly<Record<number, IssueDetails>> = {
   },
   7: {
     place: "Sales.buy",
-    move: "A long halt of telemetry stops the invoices, and the deal is enforced although its rent is prepaid. The lot's buyer collects that rent later.",
-    bound: "the rent that is not invoiced at the sale",
+    move: "A long halt of telemetry stops the invoices, and the deal is enforced although its rent is prepaid. The halt's end does not undo that, and the lot's buyer collects the rent that is not invoiced yet.",
+    bound: "the lot's worth with all its unpaid and remaining rent, less the sale's price",
     reason: "counting that escrow lets an operator delay enforcement indefinitely",
     shownBy: [["findings/facility/rentOfAHalt", "whose meters are missing for seven months"]],
     sparedBy: [[SPARED, "through seven months without meters"]],

@@ -254,6 +254,9 @@ export const FacilitySchema = Type.Object(
       description:
         "the numbers of the contracts' known issues that these terms expose it to (docs/rules/known-issues.md); loans against its shares, the vault, insurance and GPU-hours add others",
     }),
+    isBeforeRevision: Type.Boolean({
+      description: "whether its system has the contracts of 0.9.0 or earlier, with further errors that later ones lack",
+    }),
   },
   strict,
 );

@@ -70,7 +70,12 @@ export const KNOWN_ISSUES: readonly KnownIssue[] = [
   high(4, "pools", "A pool cannot sell an idle lot", "複数ロットの案件は遊休ロットを売却できません"),
   high(5, "all deals", "Gifts put off enforcement", "資金の贈与で担保権の実行を遅らせられます"),
   high(6, "credits and unlisted leases", "Faked downtime lowers the rent", "停止を装って賃料を減らせます"),
-  high(7, "unlisted leases", "A lot's buyer gets earlier hourly rent", "過去の従量賃料がロットの買主に渡ります"),
+  high(
+    7,
+    "unlisted leases",
+    "A long halt enforces a prepaid hourly deal",
+    "報告の停止が続くと前払済みの従量制案件でも担保権が実行されます",
+  ),
   high(
     8,
     "unlisted leases",

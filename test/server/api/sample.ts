@@ -98,6 +98,7 @@ export const facility: api.Facility = {
   borrower: null,
   plantedLeaseIds: ["7"],
   knownIssues: [3, 5],
+  isBeforeRevision: false,
   formerLeases: [{ leaseId: "8", isOwing: true }],
   ruleCautions: [{ code: "NoOwner", text: "It has no declared owner." }],
   standstill: { untilAt: null, leftSec: 15_552_000 },

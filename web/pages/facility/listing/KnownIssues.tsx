@@ -7,14 +7,20 @@ import { inBoth, useLanguage, useWords } from "../../../language.tsx";
 const issueWords = inBoth({
   en: {
     title: (numbers: string) => `Known issues of the contracts: ${numbers}`,
-    lead: "These defects can hurt a deal with this facility's terms. The manual's page “Known issues” says who can cause each, and the most that it can cost. Contracts of earlier versions have more.",
+    lead: "These defects can hurt a deal with this facility's terms. The manual's page “Known issues” says who can cause each, and the most that it can cost. ",
+    older:
+      "This facility runs on contracts of version 0.9.0 or earlier, which also have errors that lose money and were fixed later. For example, an operator can put off enforcement while telemetry is halted, or have sound loans liquidated. The manual's page “Upgrading” lists them.",
+    more: " and more",
     high: "High",
     medium: "Medium",
     further: (use: string, numbers: string) => `With ${use}, also ${numbers}.`,
   },
   ja: {
     title: (numbers) => `コントラクトの既知の問題：${numbers}`,
-    lead: "この案件の条件では、次の不具合の影響を受けるおそれがあります。誰が引き起こせるかと損失の上限は、マニュアルの「Known issues」にあります。旧版のコントラクトには、このほかにも不具合があります。",
+    lead: "この案件の条件では、次の不具合の影響を受けるおそれがあります。誰が引き起こせるかと損失の上限は、マニュアルの「Known issues」にあります。",
+    older:
+      "この案件はバージョン0.9.0以前のコントラクトで動作しており、後の版で修正された、損失につながる不具合も残っています。たとえば、GPU事業者は報告の停止中に担保権の実行を遅らせたり、健全な借入を清算させたりできます。一覧はマニュアルの「Upgrading」にあります。",
+    more: "ほか",
     high: "重要度：高",
     medium: "重要度：中",
     further: (use, numbers) => `${use}を利用する場合は、さらに：${numbers}`,
@@ -28,8 +34,19 @@ export function KnownIssues({ facility }: { facility: Facility }) {
   const issues = KNOWN_ISSUES.filter(({ number }) => facility.knownIssues.includes(number));
   const { high = [], medium = [] } = Object.groupBy(issues, ({ severity }) => severity);
   return (
-    <Fold id="known-issues" title={words.title(facility.knownIssues.join(", "))} lead={words.lead} isSection>
+    <Fold
+      id="known-issues"
+      title={words.title(facility.knownIssues.join(", ") + (facility.isBeforeRevision ? words.more : ""))}
+      isOpen={facility.isBeforeRevision}
+      lead={words.lead}
+      isSection
+    >
       <Stack gap="md">
+        {facility.isBeforeRevision && (
+          <Text size="sm" className="warn">
+            {words.older}
+          </Text>
+        )}
         {[
           { heading: words.high, group: high },
           { heading: words.medium, group: medium },
