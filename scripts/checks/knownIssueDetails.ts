@@ -306,4 +306,11 @@ export const ISSUE_DETAILS: Readonly<Record<number, IssueDetails>> = {
       ["findings/compute/absentBuyer", "an absent buyer who is locked out"],
     ],
   },
+  34: {
+    place: "IncomeVault.list",
+    move: "A vault that may hold equity lists one with a table of call prices, and anyone deposits just before a call.",
+    bound: "the call price beyond the shares' entry value",
+    reason: "`rackbond deploy` makes no such vault, and `govern` refuses the listing",
+    shownBy: [["findings/facility/callPricesOnlyRaise", "so a vault must not hold it"]],
+  },
 };

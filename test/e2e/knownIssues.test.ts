@@ -26,10 +26,10 @@ describe("the known issues on a facility's page", function () {
     const fold = page.locator("#known-issues");
     await fold.locator("summary").click();
     await fold.getByText("A lone bidder sets the price").waitFor();
-    const numbers = await fold.locator("li").evaluateAll((items) => items.map((item) => item.getAttribute("value")));
+    const numbers = await Promise.all((await fold.locator("li").all()).map((item) => item.getAttribute("value")));
     expect(numbers).to.include.members(["1", "3", "15", "19"]).and.not.include("4").and.not.include("16");
     expect(await fold.innerText())
-      .to.contain("With the vault, also 11, 12, 13.")
+      .to.contain("With the vault, also 11, 12, 13, 34.")
       .and.not.contain("0.9.0");
     expect(await faultsOf(page, "known-issues", true)).to.deep.equal([]);
 

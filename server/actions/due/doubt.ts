@@ -7,7 +7,7 @@ import { Refusal } from "../../protocol/refusal.ts";
 // lease. A doubt can start or end without voiding an appraisal, so callers look for both.
 
 /** Below this working share a lot's rent is in doubt. */
-const OUTAGE_BPS = 9_000n;
+export const OUTAGE_BPS = 9_000n;
 
 /** Whether these figures of `LotValue.appraise` leave rent in doubt out. */
 export function hasDoubt({ unknownModelId }: { readonly unknownModelId: string }): boolean {

@@ -117,6 +117,7 @@ export const KNOWN_ISSUES: readonly KnownIssue[] = [
   medium(31, ["lending"], "Loans at 77 % outrun their price", "77%の借入では価格の反映が間に合いません"),
   medium(32, ["lending"], "A sound tranche can dip below par", "健全なトランシェが額面を下回ることがあります"),
   medium(33, ["hours"], "No contract sees a buyer's login", "コントラクトは買い手がログインできるかを確認できません"),
+  medium(34, ["vault"], "A depositor shares in a call's gain", "期限前償還の直前の預入者が利益を分け取ります"),
 ];
 
 /** The numbers of the issues that can hurt a deal without any further use of it. */
