@@ -6,7 +6,7 @@ import { dirname } from "node:path";
 import { testFiles } from "./checks/sets.ts";
 
 /** A chain in another process counts nothing, and refuses the larger code. */
-const OTHER_CHAIN = /\/worlds\/|\/governance-world\.ts/;
+const OTHER_CHAIN = /\/worlds\/(?!older\.ts)|\/governance-world\.ts/;
 
 const environment = { ...process.env };
 process.env["HARDHAT_COVERAGE"] = "true"; // read when Hardhat is imported
