@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { MaxUint256 } from "ethers";
 import { A, B, LOT_1, LOT_2, R, loanWorld } from "../enforcementWorld.ts";
-import { DAY, USD, at } from "../facilityWorld.ts";
+import { DAY, FIRST_PAYMENT_AT, USD, at, createWorld } from "../facilityWorld.ts";
 
 const PERCENT = 10n ** 16n;
 const MOST_ENTRIES = 600;
@@ -96,6 +96,15 @@ describe("Facility: a table of call prices", () => {
     const low = await tabledLoan([90n * PERCENT]);
     // The principal of all classes, and premiums of 1 % and 2.5 %.
     expect(await low.facility.redemptionAssets()).to.be.closeTo(1_011_000n * USD, 10n * USD);
+  });
+
+  it("asks nothing where there is none, once all classes are repaid and the lots are worthless", async () => {
+    const w = await createWorld({ termMonthCount: 1, change: (all) => ({ ...all, callableAt: FIRST_PAYMENT_AT }) });
+    await w.perform();
+    await w.pay(800_000n * USD);
+    await w.repayResidual();
+    await w.appraise(0n);
+    expect(await w.facility.redemptionAssets()).to.equal(0n);
   });
 
   it("counts what was drawn after a partial raise", async () => {

@@ -108,5 +108,32 @@ describe("Leases: a sale in enforcement", () => {
       await factory.add(refuser);
       await expect(leases.connect(payee).assign(1, refuser)).to.revert(ethers);
     });
+
+    /** Gives the lien to a contract with this code. */
+    async function heldBy(code: string) {
+      const world = await withFactory(await leasedStage({ periodCount: 1 }));
+      const holder = await ethers.getImpersonatedSigner("0x00000000000000000000000000000000000a11ce");
+      await networkHelpers.setBalance(holder.address, 10n ** 18n);
+      await world.lots.connect(world.payee).releaseLien(LOT_ID);
+      await world.lots.connect(holder).takeLien(LOT_ID);
+      await networkHelpers.setCode(holder.address, code);
+      return { ...world, holder, assign: () => world.leases.connect(world.payee).assign.staticCall(1, holder) };
+    }
+
+    it("asks a lien holder about the lease's terms, and not only about its lot and token", async () => {
+      // Accepts the short question, and reverts with four bytes at the long one.
+      const { assign } = await heldBy("0x36604410600857005b60045ffd");
+      await expect(assign()).to.revert(ethers);
+    });
+
+    it("gives a lease that has ended to any lien holder but a facility", async () => {
+      const { leases, factory, holder, assign } = await heldBy("0x00");
+      await time.increaseTo(ENDS[1]);
+      await leases.settle(1, 0);
+      expect(await leases.leaseOf(LOT_ID)).to.equal(0n);
+      await assign();
+      await factory.add(holder);
+      await expect(assign()).to.be.revertedWithCustomError(leases, "Lease_Ended").withArgs(1);
+    });
   });
 });
