@@ -160,11 +160,12 @@ async function measureApi(...[stage, closing, say, age]: Parameters<Measure>): P
 async function measureMonthEnd(stage: Stage, closing: Closing, say: Log): Promise<Row[]> {
   const { lotCount } = stage;
   const watched = await startKeeperNode(stage, closing);
-  const { peakMiB } = await runCommand(stage, keeperVariables(stage, watched.node.url), ["keeper", "--once"]);
+  const { out, peakMiB } = await runCommand(stage, keeperVariables(stage, watched.node.url), ["keeper", "--once"]);
   const counts = Map.groupBy(watched.namesOf(), (name) => name);
   for (const [name, { length }] of counts) say(`${length} × ${name}: ${await watched.sumGas(name)} gas`);
   if (["settle", "observe"].some((name) => counts.get(name)?.length !== lotCount))
     throw new Error("a lot was left out");
+  if (!counts.has("liquidate")) say(out.slice(-2_000));
   const methods = [...Map.groupBy(watched.node.calls, ({ method }) => method)];
   say(methods.map(([method, { length }]) => `${length} × ${method}`).join(", "));
   const name = `a month's end of ${lotCount} leases`;

@@ -14,7 +14,7 @@ import { lotsOf } from "../../worlds/crowded.ts";
 
 // Three years of 350 lots are 26,000 transactions of 90 kB, which no local chain takes in reasonable time. So the node
 // invents their events, in empty blocks between the real ones: a report each hour, and each lot's recorded meter each day.
-// They have the real size, but no signatures and no published files, and their meters advance once a day.
+// They have the real size, but no signatures and no published files, and their meters advance twice a day.
 
 export const BLOCK_SEC = 12;
 /** A report is filed so long after its hour, and a midnight's meters are recorded with the report 25 hours later. */
@@ -51,11 +51,13 @@ export function openPast({ url, telemetry, startEpoch, lotCount }: Options) {
   const address = telemetry.toLowerCase();
   const endAt = (epoch: number) => (epoch + 1) * HOUR_SEC;
 
-  /** The lots' meters in a report: those of its last midnight. */
-  const readMeters = (epoch: number) => {
-    const hourCount = Math.max(0, (endAt(epoch) - (endAt(epoch) % DAY_SEC)) / HOUR_SEC - startEpoch);
-    return lotsOf(1, lotCount).map((lot) => later(idle(BigInt(lot)), BigInt(hourCount)));
+  /** The hours that a report's meters have counted. Only the two last reports of a day are up to date. */
+  const countHours = (epoch: number) => {
+    const dayHourCount = (endAt(epoch) % DAY_SEC) / HOUR_SEC;
+    return Math.max(0, epoch + 1 - startEpoch - (dayHourCount === 23 ? 0 : dayHourCount));
   };
+  const readMeters = (epoch: number) =>
+    lotsOf(1, lotCount).map((lot) => later(idle(BigInt(lot)), BigInt(countHours(epoch))));
   const readFiling = (epoch: number): Filing => ({
     reportHash: wordOf(epoch),
     submittedAt: BigInt(endAt(epoch) + FILED_SEC),
@@ -67,15 +69,15 @@ export function openPast({ url, telemetry, startEpoch, lotCount }: Options) {
       ? epoch - RECORDED_HOURS
       : undefined;
 
-  let day = { index: -1, words: "" };
+  let last = { hourCount: -1, words: "" };
   /** ethers takes 100 ms to encode a report, so the data is joined here. */
   function listLogs({ epoch, block }: InventedHour): RpcLog[] {
-    const index = Math.floor(endAt(epoch) / DAY_SEC);
-    if (day.index !== index)
-      day = { index, words: meterWordsOf(readFiling(epoch).meters).join("").replaceAll("0x", "") };
+    const hourCount = countHours(epoch);
+    if (last.hourCount !== hourCount)
+      last = { hourCount, words: meterWordsOf(readFiling(epoch).meters).join("").replaceAll("0x", "") };
     const report = [0, epoch, epoch * HOUR_SEC, endAt(epoch), 0, epoch - 1, epoch, 0, 8 * lotCount, 8 * lotCount];
     const head = [endAt(epoch) + FILED_SEC, 7, 0x60, ...report, 0x160, 4 * lotCount].map(digitsOf).join("");
-    const events = [{ topics: [SUBMITTED.topicHash, wordOf(epoch), wordOf(epoch)], data: `0x${head}${day.words}` }];
+    const events = [{ topics: [SUBMITTED.topicHash, wordOf(epoch), wordOf(epoch)], data: `0x${head}${last.words}` }];
     const recorded = findRecorded(epoch);
     const fields = RECORDED.inputs[2]!.components!.map(({ name }) => name as keyof Meter);
     for (const meter of recorded === undefined ? [] : readMeters(recorded))
@@ -123,6 +125,7 @@ export function openPast({ url, telemetry, startEpoch, lotCount }: Options) {
     /** The node with the invented events, and the same without them. */
     node: { ...aged, answer },
     bareNode: aged,
+    countHours,
     readMeters,
     readFiling,
     findRecorded,

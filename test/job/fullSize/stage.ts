@@ -102,7 +102,10 @@ export async function setStage(lotCount: number, dayCount: number, closing: Clos
   async function reportHour(): Promise<void> {
     const epoch = state.epoch + 1n;
     const readings = lots.map(({ nodes: [node] }) => {
-      const one = signed(domain, readingOf(node!, epoch, dice), node!.key);
+      // The keeper buys no shares of a deal whose GPUs were down.
+      const drawn = readingOf(node!, epoch, dice);
+      const devices = drawn.devices.map((device) => ({ ...device, availableSec: BigInt(HOUR_SEC), curtailedSec: 0n }));
+      const one = signed(domain, { ...drawn, devices }, node!.key);
       remember(node!, one);
       return { reading: one.reading, readingHash: one.hash, signature: one.json.signature as Hex };
     });

@@ -18,7 +18,7 @@ import { FILED_SEC } from "./past.ts";
 import type { Stage } from "./stage.ts";
 
 // The database of an API that has followed a stage from its first day. The real events are followed. The invented ones are
-// added by SQL, a day at a time, because decoding them would take more than an hour.
+// added by SQL, because decoding them would take more than an hour.
 
 export async function storePast({ folder, chain, deployment, past }: Stage) {
   const closing = openClosing();
@@ -45,10 +45,10 @@ export async function storePast({ folder, chain, deployment, past }: Stage) {
         page.map(({ block, epoch }) => ({ number: BigInt(block), hash: gapHash(block) as Hex, time: timeOf(epoch) })),
       );
     }
-    for (const day of Map.groupBy(past.hours, ({ epoch }) => Math.floor((epoch + 1) / 24)).values()) {
+    for (const alike of Map.groupBy(past.hours, ({ epoch }) => past.countHours(epoch)).values()) {
       const report = {
         ...(first["report"] as object),
-        meterWords: meterWordsOf(past.readFiling(day[0]!.epoch).meters),
+        meterWords: meterWordsOf(past.readFiling(alike[0]!.epoch).meters),
       };
       await db.query(
         `insert into events (block, log_index, tx_hash, address, contract, name, args, tx_index)
@@ -58,9 +58,15 @@ export async function storePast({ folder, chain, deployment, past }: Stage) {
                'epoch', epoch::text, 'periodStartAt', (3600 * epoch)::text, 'periodEndAt', (3600 * (epoch + 1))::text,
                'dataHash', '0x' || lpad(to_hex(epoch), 64, '0'))), 0
          from unnest($1::int8[], $2::int8[]) h (block, epoch)`,
-        [day.map(({ block }) => block), day.map(({ epoch }) => epoch), telemetry, { ...first, report: null }, report],
+        [
+          alike.map(({ block }) => block),
+          alike.map(({ epoch }) => epoch),
+          telemetry,
+          { ...first, report: null },
+          report,
+        ],
       );
-      for (const { block, epoch } of day) {
+      for (const { block, epoch } of alike) {
         const recorded = past.findRecorded(epoch);
         if (recorded === undefined) continue;
         const events = past
