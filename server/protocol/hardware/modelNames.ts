@@ -16,13 +16,13 @@ const NUMBERED = [
 ];
 /** Cards for desktops, displays and mining. A server can be called Titan too, and a cluster ARC. */
 const CARDS = [
-  "(?<=(?:NVIDIA|GEFORCE|GTX) )TITAN|TITAN(?= (?:V|XP?|Z|RTX)\\b)|CMP ?\\d{2,3}HX|NVS ?\\d{3,4}|(?<=GEFORCE )MX ?\\d{3}",
-  "(?<=RADEON )(?:VII|RX VEGA|(?:AI )?PRO (?:VII|[RVW]X? ?\\d{3,4}))|ARC (?:PRO [AB]\\d{2}|[AB][357][1-9]0)|(?<=GPU )(?:MAX|FLEX) \\d{3,4}",
+  "(?<=(?:NVIDIA|GEFORCE|GTX) )TITAN(?! \\d+$)|TITAN(?= (?:V|XP?|Z|RTX)\\b)|CMP ?\\d{2,3}HX|NVS ?\\d{3,4}|(?<=GEFORCE )MX ?\\d{3}",
+  "(?<=RADEON )(?:VII|RX VEGA|(?:AI )?PRO (?:VII|[RVW]X? ?\\d{3,4}))|ARC (?:TM )?(?:PRO [AB]\\d{2}|[AB][357][1-9]0)|(?<=GPU )(?:MAX|FLEX) \\d{3,4}",
 ];
 /** Audits of saved months compare names with these two, so a further series needs a new mark in the plan. */
 export const SERIES = new RegExp(`\\b(?:${[...NUMBERED, ...CARDS].join("|")})\\b`, "g");
 export const SERIES_WITHOUT_CARDS = new RegExp(`\\b(?:${NUMBERED.join("|")})\\b`, "g");
-const BRAND = /\b(?:NVIDIA|TESLA|QUADRO|GEFORCE|RTX|[DH]GX|INSTINCT|RADEON|SXM\d?|NVL|HBM\d?E?)\b/;
+const BRAND = /\b(?:NVIDIA|TESLA|QUADRO|GEFORCE|RTX|[DH]GX|INSTINCT|RADEON|ARC TM|SXM\d?|NVL|HBM\d?E?)\b/;
 const DETAILS = /\b(?:AMD|INTEL(?: R)?|DATA CENTER|PCIE|OAM|VF|GPU|ACCELERATOR|MEMORY|TENSOR CORE|\d+ ?GB?)\b/g;
 /** The driver names these SXM modules without their form. */
 const SXM = /\bSXM\d?\b|\bH100 80 ?GB HBM3\b|^NVIDIA H[28]00$/;
@@ -64,7 +64,7 @@ export function isModelName(text: string): boolean {
 
 function traitsOf(name: string, known: RegExp) {
   const words = wordsOf(name);
-  const series = (words.match(known) ?? []).map((one) => one.replace(/RTX| /g, ""));
+  const series = (words.match(known) ?? []).map((one) => one.replace(/RTX|(?<=ARC) TM| /g, ""));
   // The only H200 for a PCIe slot is the NVL.
   const isNvl = /\bNVL\b|\bH200\b.*\bPCIE\b/.test(words);
   const form = SXM.test(words) ? "SXM" : isNvl ? "NVL" : /\bPCIE\b/.exec(words)?.[0];

@@ -60,7 +60,7 @@ describe("a GPU model", () => {
     "AMD Radeon VII",
     "AMD Radeon PRO W7900",
     "Intel(R) Data Center GPU Max 1550",
-    "Intel Arc A770",
+    "Intel Arc A770|Intel(R) Arc(TM) A770 Graphics",
   ].flatMap((line, model) => line.split("|").map((name) => ({ name, model })));
 
   it("differs from every other one, and not from its own spellings", () => {
@@ -69,8 +69,11 @@ describe("a GPU model", () => {
         expect(isOtherModel(one.name, other.name), `${one.name}, ${other.name}`).to.equal(one.model !== other.model);
   });
 
-  it("is not read from the name of a host in a cluster called ARC", () => {
-    for (const name of ["arc-a100", "arc-b200", "arc-b12"]) expect(isModelName(name), name).to.equal(false);
+  it("is not read from the name of a host in a cluster called ARC or Titan", () => {
+    for (const name of ["arc-a100", "arc-b200", "arc-b12", "nvidia-titan-01"])
+      expect(isModelName(name), name).to.equal(false);
+    for (const name of ["GeForce GTX TITAN 6 GB", "Intel(R) Arc(TM) A770 Graphics"])
+      expect(isModelName(name), name).to.equal(true);
   });
 
   it("is not contradicted by a name that says less, or nothing", () => {
