@@ -12,6 +12,7 @@ export const LISTING_EVENTS = [
   "LotRetired",
   "LotPassed",
   "Attested",
+  "AttestationVoided",
   "LienTaken",
   "LienReleased",
   "RootStruck",
@@ -38,8 +39,12 @@ export interface Listing {
   readonly before: Listing | undefined;
   readonly start: Moment;
   end: Moment;
-  /** The end of the lien that may bind it. The registry also asks whether its evidence was in force. */
+  /** The end of the lien that may bind it. It does only if level 1 was in force, which takes the times of blocks to tell. */
   lienEnd: Moment | undefined;
+  /** The expiry of this root's level 1; 0 if it is void. */
+  inventoryUntilAt: number;
+  /** The blocks in which the newest lien could begin to bind it since its last strike, each with that expiry. */
+  bindTrials: { readonly block: number; readonly untilAt: number }[];
   /** Whether this root ever had level 1 or 2. */
   wasAttested: boolean;
   /** Whether this root or an earlier one had. GPUs that stay in a swap keep their evidence. */
@@ -79,7 +84,8 @@ export function listingsIn(events: readonly ListingEvent[]): Listing[] {
     const [lotId, now] = [args["lotId"] as bigint, { order, block: Number(block) }];
     const last = newest.get(lotId);
     const begin = (root: Hex, registrant: string | undefined) => {
-      const evidence = { wasAttested: false, mayHaveEvidence: last?.mayHaveEvidence ?? false };
+      const mayHaveEvidence = last?.mayHaveEvidence ?? false;
+      const evidence = { wasAttested: false, mayHaveEvidence, inventoryUntilAt: 0, bindTrials: [] };
       all.push({ lotId, root, before: last, start: now, end: NOT_YET, lienEnd: undefined, registrant, ...evidence });
       newest.set(lotId, all.at(-1)!);
     };
@@ -90,12 +96,16 @@ export function listingsIn(events: readonly ListingEvent[]): Listing[] {
     if (name === "DevicesSwapped") begin(args["identityRoot"] as Hex, last.registrant);
     if (name === "LotPassed") last.registrant = undefined;
     if (name === "LienTaken") bound.set(lotId, new Set());
+    if (name === "LienTaken" || (name === "RootStruck" && last.root === args["identityRoot"])) last.bindTrials = [];
+    if (name.startsWith("Attest") && Number(args["level"]) === 1)
+      last.inventoryUntilAt = Number(args["expiresAt"] ?? 0);
     const isEvidence = name === "Attested" && Number(args["level"]) <= 2;
     if (isEvidence) last.wasAttested = last.mayHaveEvidence = true;
     if (isEvidence && Number(args["level"]) === 2) last.vendorHash = args["evidenceHash"] as Hex;
     if ((isEvidence || name === "LienTaken") && last.wasAttested && bound.has(lotId)) {
       bound.get(lotId)!.add(last);
       last.lienEnd = NOT_YET;
+      last.bindTrials.push({ block: now.block, untilAt: last.inventoryUntilAt });
     }
     if (name === "LienReleased") {
       for (const listing of bound.get(lotId) ?? []) if (isUnderLien(listing)) listing.lienEnd = now;

@@ -31,7 +31,7 @@ export async function readHistories(
 ): Promise<Log[]> {
   if (lotIds.size === 0) return [];
   const isWanted = (log: Log) => lotIds.has(lotIdIn(log));
-  const filter = registryFilter(chain, [...LISTING_EVENTS, "AttestationVoided"], topicOfIds(lotIds));
+  const filter = registryFilter(chain, LISTING_EVENTS, topicOfIds(lotIds));
   const isAll = async (logs: readonly Log[], at: { blockTag: number }) => {
     const places = new Set(logs.map(placeOf));
     if (known.some((log) => isWanted(log) && log.blockNumber <= at.blockTag && !places.has(placeOf(log)))) return false;

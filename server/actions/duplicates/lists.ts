@@ -18,7 +18,7 @@ export interface ListedChain extends Pick<ActionContext, "provider" | "contracts
 
 const AT_ONCE = 8;
 
-type EventName = (typeof LISTING_EVENTS)[number] | "AttestationVoided";
+type EventName = (typeof LISTING_EVENTS)[number];
 
 /** A search for the registry's events of some kinds. `lotTopic` limits it to some lots. */
 export function registryFilter(
@@ -32,8 +32,7 @@ export function registryFilter(
 
 export function decodeListingEvents({ contracts: { registry } }: ListedChain, logs: readonly Log[]): ListingEvent[] {
   const abi = registry.interface;
-  const names: EventName[] = [...LISTING_EVENTS, "AttestationVoided"];
-  const fragments = new Map(names.map((name) => abi.getEvent(name)).map((one) => [one.topicHash, one]));
+  const fragments = new Map(LISTING_EVENTS.map((name) => abi.getEvent(name)).map((one) => [one.topicHash, one]));
   return logs.map(({ topics, data, blockNumber: block }) => {
     const fragment = fragments.get(topics[0]!)!;
     return { name: fragment.name, args: abi.decodeEventLog(fragment, data, topics).toObject(), block };

@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 
 import { compareLot } from "../../actions/duplicates/check.ts";
-import { findFinanced } from "../../actions/duplicates/taken.ts";
+import { demandTakenKnown, findFinanced } from "../../actions/duplicates/taken.ts";
 import { requireModel, type AttestedDevice } from "../../audit/attestation.ts";
 import type { Seen } from "../../audit/inventory.ts";
 import { isHolding, isInUse } from "../../audit/listings.ts";
@@ -97,10 +97,11 @@ async function requireAlone(
         throw new Refusal("Attestation_OtherLot", { ueid, boardKey, lotId: other });
   }
 
-  // A withheld list must not stop the renewals and repairs of others. A lot's first evidence waits for it.
+  // A withheld list must not stop the renewals and repairs of level 2. A lot's first evidence waits for it.
   const unseen = unknown.find((one) => one.lotId !== lotId && one.wasAttested && isHolding(one));
   if (unseen !== undefined && ((sources.length === 0 && further === undefined) || !hadEvidence))
     throw reasons.get(unseen.root)!;
+  if (options.withInventory) await demandTakenKnown(chain, lotId, unknown);
   for (const { en } of warnings) process.stderr.write(`Warning: ${en}\n`);
   return unknown.some((one) => one.mayHaveEvidence);
 }

@@ -1,13 +1,15 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect } from "chai";
 import { Wallet, id } from "ethers";
 
 import { keepBoards } from "../../../server/cli/operator/boardFiles.ts";
+import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { runHere } from "../../worlds/commands.ts";
 import { serve } from "../agent/places.ts";
-import { startAttesting, type AttestingStage, type StatedLot } from "./attestingStage.ts";
+import { startAttesting, type AttestingStage } from "./attestingStage.ts";
+import { makeTwoNames } from "./twoNames.ts";
 
 // An operator wants a second loan on the same GPUs. The auditor lists the serial and the UUID of each, with a key.
 
@@ -21,13 +23,7 @@ describe("GPUs on which somebody has lent", function () {
 
   /** Two GPUs are attested by their serials and pledged, and then swapped out of the pledged lot. */
   const pledgeAndSwap = async (holder: string) => {
-    const serials = stage.newList(2);
-    const uuids = stage.listOf(serials.boards.map(({ name }) => `GPU-AAAAAAAA-1111-2222-3333-${name.slice(1)}`));
-    const inventory = ({ lotId }: StatedLot, ...flags: string[]) => {
-      const rows = serials.boards.map(({ name }, index) => `${name},${uuids.boards[index]!.name}\n`);
-      writeFileSync(join(stage.world.folder, "both.csv"), `serial,uuid\n${rows.join("")}`);
-      return stage.run("auditor", "inventory", "--lot", String(lotId), "--list", "both.csv", ...flags);
-    };
+    const { serials, uuids, inventory } = makeTwoNames(stage);
     const first = await stage.register({}, serials);
     const said = (await inventory(first)).said + (await stage.vendor(first)).said;
     expect(await stage.registry.evidenceClass(first.lotId), said).to.equal(2n);
@@ -48,6 +44,45 @@ describe("GPUs on which somebody has lent", function () {
     const { text } = await inventory(copy);
     const vendor = await stage.vendor({ ...copy, boards: serials.boards });
     expect(await stage.registry.evidenceClass(copy.lotId), text + vendor.text).to.equal(0n);
+  });
+
+  for (const end of ["expired", "was revoked"])
+    it(`do not include those of a seller that takes a lien after its evidence ${end}`, async () => {
+      const { serials, uuids, inventory, lapse } = makeTwoNames(stage);
+      const sold = await stage.register({}, serials);
+      if (end === "expired") await lapse(sold);
+      else {
+        await stage.bypass(sold, 1);
+        await send(stage.bypassing.revokeAttestation(sold.lotId, 1));
+      }
+      const bought = await stage.register({}, uuids);
+      expect((await inventory(bought)).code).to.equal(0);
+      await stage.pledge(bought, stage.facility);
+      const repaired = await stage.swap(bought, stage.listOf(uuids.boards.map(({ name }) => name).toReversed()));
+      await stage.pledge(sold, BANK);
+      expect(await inventory(repaired, "--dry-run")).to.include({ code: 0 });
+      await stage.swap(sold, stage.newList(2));
+      expect(await stage.registry.isBound(sold.lotId, sold.root)).to.equal(false);
+      expect(await inventory(repaired, "--dry-run")).to.include({ code: 0 });
+    });
+
+  it("stay bound after their evidence expires, until a strike that a new lien does not undo", async () => {
+    const { serials, uuids, inventory, lapse } = makeTwoNames(stage);
+    const first = await stage.register({}, serials);
+    const takeLien = async () => {
+      await send(stage.registry.offerLien(first.lotId, stage.operator.address));
+      await send(stage.registry.takeLien(first.lotId));
+    };
+    await lapse(first, takeLien);
+    const copy = await stage.register({}, uuids);
+    expect((await inventory(copy, "--dry-run")).said).to.include("A lien on lot");
+    const { deployment, cast, provider } = stage.world;
+    await send(
+      contractsAt(deployment.addresses, cast.admin.connect(provider)).registry.strikeRoot(first.lotId, first.root),
+    );
+    await send(stage.registry.releaseLien(first.lotId));
+    await takeLien();
+    expect(await inventory(copy, "--dry-run")).to.include({ code: 0 });
   });
 
   /** Attests a new lot by `govern`, with its list and no portal. */

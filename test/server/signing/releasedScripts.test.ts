@@ -121,7 +121,8 @@ describe("a released script with a true portal", function () {
 
   it("attests an inventory", async () => {
     await registerTwoLots(s);
-    // The pledged lots of this world have invented roots, and a bound list that nobody has stops new evidence.
+    // The lots of this world have invented roots, and an attested or bound list that nobody has stops new evidence.
+    for (let lotId = 1; lotId < OWN_LOT; lotId++) await send(s.as(s.cast.auditor).registry.revokeAttestation(lotId, 1));
     for (const lotId of [1, 2]) await send(s.as(s.cast.admin).registry.strikeRoot(lotId, id(`lot ${lotId}`)));
     for (const file of ["inventory.csv", "fleet.csv"]) s.write(file, `serial\n${listSerials("OWN").join("\n")}\n`);
     await runEach(/^auditor inventory /, s.cast.auditor, () => ({ LOT: String(OWN_LOT) }));

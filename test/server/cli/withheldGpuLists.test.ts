@@ -1,0 +1,68 @@
+import { expect } from "chai";
+
+import { send } from "../../../server/protocol/contracts.ts";
+import { serve } from "../agent/places.ts";
+import { startAttesting, type AttestingStage, type StatedLot } from "./attestingStage.ts";
+import { makeTwoNames } from "./twoNames.ts";
+
+describe("while a portal withholds the list of another lot", function () {
+  this.timeout(600_000);
+  let stage: AttestingStage;
+  before(async () => void (stage = await startAttesting()));
+  after(() => stage.stop());
+
+  /** Runs a command with the address of a portal that lacks the list of `hidden`. */
+  const without = async <T>(hidden: StatedLot, run: (url: string) => Promise<T>) => {
+    const portal = await serve(({ url = "" }, response) => {
+      const headers = { "content-type": "application/json" };
+      if (url.startsWith("/v1/lots?")) response.writeHead(200, headers).end('{"items":[],"next":null}');
+      else if (url.endsWith(hidden.root)) response.writeHead(404, headers).end("{}");
+      else
+        void fetch(stage.program.apiUrl + url).then(async (real) =>
+          response.writeHead(real.status, headers).end(await real.text()),
+        );
+    });
+    return await run(portal.url).finally(() => portal.close());
+  };
+
+  it("a copy is refused before the first pledge, until that lot's evidence is revoked", async () => {
+    const { serials, uuids, inventory } = makeTwoNames(stage);
+    const first = await stage.register({}, serials);
+    expect((await inventory(first)).code).to.equal(0);
+    const copy = await stage.register({}, uuids);
+    const attempt = () => without(first, (url) => inventory(copy, "--api", url));
+    expect((await attempt()).said).to.include("Attestation_ListWithheld");
+    await send(stage.bypassing.revokeAttestation(first.lotId, 1));
+    expect((await attempt()).code).to.equal(0);
+  });
+
+  it("a lapsed copy gets no level 1 again, by either command", async () => {
+    const { serials, uuids, inventory, lapse } = makeTwoNames(stage);
+    const copy = await stage.register({}, uuids);
+    await lapse(copy);
+    const first = await stage.register({}, serials);
+    expect((await inventory(first)).code).to.equal(0);
+    await stage.pledge(first, stage.facility);
+    const words = await stage.vendorArguments({ ...copy, boards: serials.boards });
+    const outcomes = await without(first, async (url) => [
+      await inventory(copy, "--api", url, "--dry-run"),
+      await stage.run(...words.with(words.indexOf("--files") + 1, url), "--api", url, "--with-inventory", "--dry-run"),
+    ]);
+    expect(outcomes.map(({ said }) => said.includes("Attestation_ListWithheld"))).to.deep.equal([true, true]);
+  });
+
+  it("valid evidence is renewed, and a facility's lot is attested after a lapse or a repair", async () => {
+    const [hidden, valid] = [await stage.register(), await stage.register()];
+    for (const lot of [hidden, valid]) await stage.bypass(lot, 1);
+    const { serials, lapse } = makeTwoNames(stage);
+    const financed = await stage.register({}, serials);
+    await lapse(financed, () => stage.pledge(financed, stage.facility));
+    const expectAccepted = async (lot: StatedLot) => {
+      const { code, text } = await without(hidden, (url) => stage.inventory(lot, "--api", url, "--dry-run"));
+      expect([code, text.includes("were not compared")], text).to.deep.equal([0, true]);
+    };
+    await expectAccepted(valid);
+    await expectAccepted(financed);
+    await expectAccepted(await stage.swap(financed, stage.newList(2)));
+  });
+});
