@@ -128,7 +128,7 @@ async function operatorOf(db: Db, identityRoot: Hex): Promise<string | undefined
        (select ${rooted.text("lotId")} from events r where ${rooted.is}
           and coalesce(${registered.text("lot.identityRoot")}, ${swapped.text("identityRoot")}) = $1
         order by r.block, r.log_index limit 1)
-     order by o.block desc, o.log_index desc limit 1`,
+     order by o.block + 0 desc, o.log_index desc limit 1`,
     [identityRoot],
   );
   return rows[0]?.operator;

@@ -42,7 +42,7 @@ export async function remittancesTo({ db }: View, facility: string, asset: strin
          where ${capped.is} and c.block = e.block and c.log_index = e.log_index - 1), 0) "cappedAssets",
        coalesce((select l.name = 'LienTaken' and ${lien.text("holder")} = $1 from events l where ${lien.is}
            and ${lien.text("lotId")} = ${remitted.text("lotId")} and (l.block, l.log_index) < (e.block, e.log_index)
-         order by l.block desc, l.log_index desc limit 1), false) "isPledged"
+         order by l.block + 0 desc, l.log_index desc limit 1), false) "isPledged"
      from events e where ${remitted.is} and ${remitted.text("payee")} = $1 and ${remitted.text("asset")} = $2
      order by e.block, e.log_index`,
     [facility, asset],

@@ -82,7 +82,7 @@ const ALLOCATIONS = `select ${ID} "allocationId", ${EVENT_ID}::text "eventId", $
     (select ${extended.text("allocationId")} from events x
       where ${extended.is} and x.block = e.block and ${extended.text("nextId")} = ${ID}) "previousAllocationId",
     (select ${extended.text("nextId")} from events x where ${own(extended)}
-      order by x.block desc, x.log_index desc limit 1) "nextAllocationId"
+      order by x.block + 0 desc, x.log_index desc limit 1) "nextAllocationId"
   from events e left join events a on ${own(assigned)} left join events s on ${own(stopped)} where ${allocated.is}`;
 
 /** The allocations of a user or of a series, or the one with an id, by eventId, the newest first. */

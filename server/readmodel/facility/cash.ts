@@ -72,7 +72,7 @@ const lien = eventSql("registry", ["LienTaken", "LienReleased"], "n");
 const lienTaken = eventSql("registry", "LienTaken", "n");
 export const IS_OF_PLEDGED_LOT = `(select ${lienTaken.is} and ${lienTaken.text("holder")} = $1 from events n
   where ${lien.is} and ${lien.text("lotId")} = ${remitted.text("lotId")} and (n.block, n.log_index) < (r.block, r.log_index)
-  order by n.block desc, n.log_index desc limit 1)`;
+  order by n.block + 0 desc, n.log_index desc limit 1)`;
 
 /**
  * How much the leases booked for a payee in one token (rent, fees, the price of lots, other income), and how much of it

@@ -74,7 +74,7 @@ const isOfLease = (event: OfLease) => `${event.is} and ${event.text("leaseId")} 
 
 /** `value` from the newest of these events on the lease that the event `o` opened. */
 const newest = (event: OfLease, value: string) =>
-  `(select ${value} from events e where ${isOfLease(event)} order by e.block desc, e.log_index desc limit 1)`;
+  `(select ${value} from events e where ${isOfLease(event)} order by e.block + 0 desc, e.log_index desc limit 1)`;
 
 const has = (event: OfLease) => `exists (select from events e where ${isOfLease(event)})`;
 

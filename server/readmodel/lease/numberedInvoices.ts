@@ -9,6 +9,7 @@ import { createdAt } from "../facility/deals.ts";
 import { answerOrNull } from "../markets/markets.ts";
 import type { PageAfter } from "../pages.ts";
 import { lotsWith } from "../registry/lots.ts";
+import { PROFILE_KEY } from "../registry/profiles.ts";
 import type { Tokens } from "../tokens.ts";
 import { invoiceOf, receivableRows, type ReceivableFilter } from "./invoices.ts";
 import { leasesAfter } from "./leases.ts";
@@ -18,10 +19,13 @@ import { leasesAfter } from "./leases.ts";
 const owned = eventSql("registry", ["LotRegistered", "LotPassed"], "e");
 const profileSet = eventSql("profiles", "ProfileSet", "e");
 
+const newestName = (account: string, condition: string) => `(select ${profileSet.text("name")} from events e
+  where ${profileSet.is} and ${PROFILE_KEY} = lower(${account}) and ${condition}
+  order by e.block desc, e.log_index desc limit 1)`;
+
 /** An account's name at the invoice `q`. One that had set none by then has its present name. */
-const nameOf = (account: string) => `(select ${profileSet.text("name")} from events e
-  where ${profileSet.is} and ${profileSet.text("account")} = ${account}
-  order by e.block <= q.block desc, e.block desc, e.log_index desc limit 1)`;
+const nameOf = (account: string) =>
+  `coalesce(${newestName(account, "e.block <= q.block")}, ${newestName(account, "e.block > q.block")})`;
 
 // A lessee that buys the lot can own it before the last invoice, which is still the seller's.
 const PARTIES = `select o.lessor, ${nameOf("o.lessor")} "lessorName", ${nameOf("q.lessee")} "lesseeName",
@@ -37,6 +41,15 @@ const BASE_UNITS = { symbol: "base units", decimalCount: 0 };
 
 type Parties = Pick<NumberedInvoice, "lessor" | "lessorName" | "lesseeName" | "payeeName">;
 
+type Issue = Pick<NumberedInvoice, "lotId" | "lessee" | "payee"> & { readonly block: bigint };
+
+/** The parties of invoices, in the same order. The names are as the accounts gave them. */
+export async function readParties({ db }: View, issues: readonly Issue[]): Promise<Parties[]> {
+  const fields = ["block", "lotId", "lessee", "payee"] as const;
+  const columns = fields.map((field) => issues.map((issue) => String(issue[field])));
+  return (await db.query<Parties>(PARTIES, columns)).rows;
+}
+
 /** Invoices by lease and period, also those that the escrow paid at once. `asset` is the settlement token. */
 export async function numberedInvoicesAfter(
   view: View,
@@ -46,12 +59,8 @@ export async function numberedInvoicesAfter(
 ): Promise<NumberedInvoice[]> {
   const rows = await receivableRows(view, page, { ...filter, hasPrepaid: true });
   const [lotIds, payees] = [rows.map(({ terms }) => terms.lotId), rows.map(({ args }) => args.payee)];
-  const { rows: parties } = await view.db.query<Parties>(PARTIES, [
-    rows.map(({ block }) => String(block)),
-    lotIds,
-    rows.map(({ terms }) => terms.lessee),
-    payees,
-  ]);
+  const issues = rows.map(({ block, terms: { lotId, lessee }, args: { payee } }) => ({ block, lotId, lessee, payee }));
+  const parties = await readParties(view, issues);
   const lots = await lotsWith(view, [...new Set(lotIds)]);
   const leases = await leasesAfter(view, { limit: page.limit }, { leaseIds: rows.map(({ leaseId }) => leaseId) });
   const facilities = await inTurn([...new Set(payees)], (payee) => createdAt(view, payee));

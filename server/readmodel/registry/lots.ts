@@ -111,7 +111,7 @@ const LEASES = `select ${opened.text("lotId")} "lotId", ${opened.text("leaseId")
         and ${invoiced.text("leaseId")} = ${opened.text("leaseId")}) "settledCount",
       coalesce((select ${purchased.is} from events i where ${anyPurchase.is}
         and ${anyPurchase.text("leaseId")} = ${opened.text("leaseId")}
-        order by i.block desc, i.log_index desc limit 1), false) "isBought"
+        order by i.block + 0 desc, i.log_index desc limit 1), false) "isBought"
     from (select distinct on (${opened.text("lotId")}) o.* from events o
       where ${opened.is} and ${opened.text("lotId")} = any($1)
       order by ${opened.text("lotId")}, o.block desc, o.log_index desc) o`;
@@ -236,7 +236,7 @@ export async function siteOfLotAt(
   const { rows } = await db.query<{ siteId: string }>(
     `select ${anyPlace.text("siteId")} "siteId" from events e join blocks b on b.number = e.block
      where ${anyPlace.is} and ${anyPlace.text("lotId")} = $1 and b.time <= $2
-     order by e.block desc, e.log_index desc limit 1`,
+     order by e.block + 0 desc, e.log_index desc limit 1`,
     [String(lotId), timeAt],
   );
   return rows[0];

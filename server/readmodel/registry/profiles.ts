@@ -8,25 +8,30 @@ import type { PageAfter } from "../pages.ts";
 
 const ROUND_COUNT = 500;
 
+const set = eventSql("profiles", "ProfileSet", "e");
+
+/** The account of the event `e`, as the index `events_by_profile` has it. */
+export const PROFILE_KEY = `lower(${set.text("account")}) collate "C"`;
+
 /** Profiles by account, of all accounts or of some. One that was removed, or whose name deceives, is left out. */
 export async function profilesAfter(
   { db, head }: View,
   { limit, after }: PageAfter<string>,
   accounts?: readonly string[],
 ): Promise<Profile[]> {
-  const set = eventSql("profiles", "ProfileSet", "e");
-  const place = `lower(${set.text("account")}) collate "C"`;
   const found: Profile[] = [];
   for (let from = after ?? ""; found.length < limit;) {
     const { rows } = await db.query<{ account: string; name: string; website: string; at: bigint }>(
-      `select distinct on (${place}) ${set.text("account")} account, ${set.text("name")} "name",
-         ${set.text("website")} website, b.time at
-       from events e join blocks b on b.number = e.block
-       where ${set.is} and e.block <= $1 and ${place} > lower($2) and ($3::text[] is null or ${place} = any($3))
-       order by ${place}, e.block desc, e.log_index desc limit $4`,
+      `select ${set.text("account")} account, ${set.text("name")} "name", ${set.text("website")} website,
+         (select b.time from blocks b where b.number = e.block) at
+       from events e where ${set.is} and e.block <= $1 and ${PROFILE_KEY} > lower($2)
+         and ($3::text[] is null or ${PROFILE_KEY} = any($3))
+       order by ${PROFILE_KEY}, e.block desc, e.log_index desc limit $4`,
       [head.number, from, accounts?.map((account) => account.toLowerCase()) ?? null, ROUND_COUNT],
     );
-    for (const { account, name: given, website, at } of rows) {
+    // The next round begins after the last account, so it skips the rest of that account's older names.
+    const newest = rows.filter(({ account }, place) => account !== rows[place - 1]?.account);
+    for (const { account, name: given, website, at } of newest) {
       const name = shownName(given);
       if (name !== undefined) found.push({ account, name, website: shownWebsite(website) ?? null, setAt: String(at) });
     }

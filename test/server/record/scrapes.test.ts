@@ -340,7 +340,7 @@ describe("the service record of a lot, from scrapes to the audit", () => {
       }
       const restored = await openStoreIn(path("restored"));
       await restored.db
-        .query("drop table lot_records, gpu_months, gpu_records; delete from schema_migrations where number = 23")
+        .query("drop table lot_records, gpu_months, gpu_records; delete from schema_migrations where number >= 23")
         .finally(() => restored.close());
       await Promise.all([serving("restored", untilWhole), serving("restored", untilWhole)]);
     });

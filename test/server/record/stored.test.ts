@@ -110,7 +110,7 @@ describe("the stored service record", () => {
     for (const name of readdirSync(MIGRATIONS).filter((one) => one < "023"))
       cpSync(new URL(name, MIGRATIONS), join(released, name));
     await told.store.db.query(
-      "drop table lot_records, gpu_months, gpu_records; delete from schema_migrations where number = 23",
+      "drop table lot_records, gpu_months, gpu_records; delete from schema_migrations where number >= 23",
     );
     await migrate(told.store.transaction, pathToFileURL(`${released}/`)).finally(() =>
       rmSync(released, { recursive: true }),
