@@ -25,7 +25,11 @@ const send = (_method: string, params: unknown) =>
 export const silentParts: Omit<ReadModelOptions, "store" | "deployment"> = {
   follower: { isCurrent: () => true, version: () => 0, afterEach: () => undefined },
   provider: { send, call: noChain },
-  files: { find: () => Promise.resolve(undefined), has: () => Promise.resolve(false) } as unknown as Files,
+  files: {
+    find: () => Promise.resolve(undefined),
+    has: () => Promise.resolve(false),
+    stampOf: () => Promise.resolve(undefined),
+  } as unknown as Files,
   registry: { at: () => Promise.resolve({ lots: new Map(), nodes: new Map() }) },
   proofs: { indexOf: () => Promise.resolve(undefined) },
   contractsAfter: () => silentContracts,
