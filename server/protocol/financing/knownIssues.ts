@@ -26,7 +26,7 @@ export const DEAL_KINDS = {
   "callable purchases": (setUp) => isPurchase(setUp) && setUp.isCallable,
   "purchases with an unlisted lease": (setUp) => isPurchase(setUp) && setUp.hasUnlistedLease,
   "unlisted leases": ({ hasUnlistedLease }) => hasUnlistedLease,
-  "credits and unlisted leases": ({ hasCredits, hasUnlistedLease }) => hasCredits || hasUnlistedLease,
+  "leases with credits, and unlisted ones": ({ hasCredits, hasUnlistedLease }) => hasCredits || hasUnlistedLease,
   "deals without a declared owner": ({ ownership }) => ownership === undefined,
 } satisfies Record<string, (setUp: SetUp) => boolean>;
 
@@ -69,7 +69,7 @@ export const KNOWN_ISSUES: readonly KnownIssue[] = [
   high(3, "all deals", "A lone bidder sets the price", "入札者が一人だと価格を決められます"),
   high(4, "pools", "A pool cannot sell an idle lot", "複数ロットの案件は遊休ロットを売却できません"),
   high(5, "all deals", "Gifts put off enforcement", "資金の贈与で担保権の実行を遅らせられます"),
-  high(6, "credits and unlisted leases", "Faked downtime lowers the rent", "停止を装って賃料を減らせます"),
+  high(6, "leases with credits, and unlisted ones", "Faked downtime lowers the rent", "停止を装って賃料を減らせます"),
   high(
     7,
     "unlisted leases",
@@ -98,7 +98,7 @@ export const KNOWN_ISSUES: readonly KnownIssue[] = [
   high(
     17,
     "all deals",
-    "Blocklisted leases stop payment dates and defaults",
+    "A blocklisted lease contract stops payments and enforcement",
     "リースのコントラクトがブロックリストに載ると分配も担保権の実行も止まります",
   ),
   medium(18, "loans", "A bid can precede a payoff", "一括返済より先にロットが落札されることがあります"),
