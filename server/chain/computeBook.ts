@@ -13,7 +13,7 @@ import { cutsOf, type Cut } from "../protocol/compute/cuts.ts";
 import { rightOf } from "../protocol/compute/rights.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
 import type { PlainEvent } from "../protocol/plainEvent.ts";
-import { eventsBetween, forEachYielding } from "../protocol/systemEvents.ts";
+import { BOOK_EVENTS, eventsBetween, forEachYielding } from "../protocol/systemEvents.ts";
 import { eventsUpTo } from "./wholeHistory.ts";
 
 // Keeps the book of the compute market up to date, for a program that runs for days and has no store.
@@ -146,8 +146,8 @@ export function followBook(
       const from =
         last !== undefined && (block.parentHash === last.hash || (await isThere(last))) ? last.number + 1 : undefined;
       const events = await (from === undefined
-        ? eventsUpTo(provider, deployment, ["compute"], number)
-        : eventsBetween(provider, deployment, ["compute"], [from, number]));
+        ? eventsUpTo(provider, deployment, ["compute"], number, BOOK_EVENTS)
+        : eventsBetween(provider, deployment, ["compute"], [from, number], BOOK_EVENTS));
       if (!(await isThere(block))) return undefined;
       if (from === undefined) replay = openReplay(lots);
       last = undefined; // if an event throws, the book is built again

@@ -7,6 +7,7 @@ import type { Deployment } from "../protocol/deployment.ts";
 import { jsonFields } from "../protocol/eventJson.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { deployedContracts } from "../protocol/systemContracts.ts";
+import { forEachYielding } from "../protocol/systemEvents.ts";
 import { openQueue } from "../base/queue.ts";
 import { mostRangeCount, openCompleteness, type Mended } from "./completeness.ts";
 import {
@@ -202,16 +203,17 @@ export function startFollower(options: FollowOptions): Follower {
     const { from, to, hash, node = anyNode } = place;
     const range = hash === undefined ? { fromBlock: toQuantity(from), toBlock: toQuantity(to) } : { blockHash: hash };
     const filter = { address: [...watched.keys()], ...range };
-    const logs = await node.read(filter);
-    return logs.map((log) => {
+    const events: Event[] = [];
+    await forEachYielding(await node.read(filter), (log) => {
       const block = BigInt(log.blockNumber);
       const address = getAddress(log.address);
       const contract = watched.get(address);
       if (contract === undefined || block < from || block > to || log.removed === true) {
         throw new Refusal("Follow_StrayLog", { address, block, txHash: log.transactionHash });
       }
-      return { ...decode(contract, log), block, address, contract };
+      events.push({ ...decode(contract, log), block, address, contract });
     });
+    return events;
   };
 
   const watchedNow = () => followedContracts(store.db, deployment);

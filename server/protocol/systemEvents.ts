@@ -1,4 +1,4 @@
-import type { EventFragment, Interface, Log, Provider } from "ethers";
+import { EventFragment, type Interface, type Log, type Provider } from "ethers";
 
 import { openBook, type Book } from "./compute/book.ts";
 import { INTERFACES, answerOr, contractsAt } from "./contracts.ts";
@@ -15,6 +15,19 @@ type Place = Pick<PublicDeployment, "addresses" | "startBlock">;
 export type Position = Pick<Log, "blockNumber" | "index">;
 
 const SLICE_MS = 50;
+
+/** The events that a book of the compute market is read from. It needs no approvals, which anyone can make for little gas. */
+export const BOOK_EVENTS = INTERFACES.compute.fragments
+  .filter((fragment) => EventFragment.isFragment(fragment))
+  .map(({ name }) => name)
+  .filter((name) => name !== "ApprovalForAll");
+
+/** Whether an event is a transfer of no GPU-hours, which anyone can make without holding any. */
+function isEmptyTransfer({ contract, name, args }: PlainEvent<SystemContract>): boolean {
+  if (contract !== "compute") return false;
+  if (name === "TransferSingle") return args.value === 0n;
+  return name === "TransferBatch" && args.values.every((value) => value === 0n);
+}
 
 /** A loop over a list that strangers can make long. It lets timers run, which renew leases and pass alerts on. */
 export async function forEachYielding<T>(items: Iterable<T>, work: (item: T) => unknown): Promise<void> {
@@ -57,7 +70,7 @@ export async function allEvents<Name extends SystemContract>(
   return await decode(await searchedLogs({ provider, deployment }, { address, topics: filter.topics ?? [] }, isAll));
 }
 
-/** The filter for some events of some contracts, and the function that decodes its logs. */
+/** The filter for some events of some contracts, and the function that decodes its logs, without empty transfers. */
 export function selectEvents<Name extends SystemContract>(
   addresses: Place["addresses"],
   names: readonly Name[],
@@ -73,7 +86,8 @@ export function selectEvents<Name extends SystemContract>(
     const events: (PlainEvent<Name> & Position)[] = [];
     await forEachYielding(logs, (log) => {
       const event = plainEvent(watched.get(log.address.toLowerCase())!, log);
-      if (event !== undefined) events.push({ ...event, blockNumber: log.blockNumber, index: log.index });
+      if (event === undefined || isEmptyTransfer(event)) return;
+      events.push({ ...event, blockNumber: log.blockNumber, index: log.index });
     });
     return events;
   };
@@ -88,7 +102,7 @@ export function countEvents(logs: readonly Pick<Log, "topics">[], { topicHash }:
 /** The book of the compute market at the newest block. It is empty if the deployment has no market. */
 export async function readBook(provider: Provider, deployment: Place): Promise<Book> {
   const book = openBook();
-  const events = await allEvents(provider, deployment, "compute", undefined, async (logs, at) => {
+  const events = await allEvents(provider, deployment, "compute", BOOK_EVENTS, async (logs, at) => {
     // The market has no counter, but numbers its allocations from 1.
     const nextId = countEvents(logs, INTERFACES.compute.getEvent("Allocated")) + 1n;
     const next = await answerOr(

@@ -1,6 +1,7 @@
 import { openBook, seriesName, type Book, type Series } from "../../protocol/compute/book.ts";
 import { send, type Contracts } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
+import { BOOK_EVENTS } from "../../protocol/systemEvents.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import type { LotWait, Turn } from "../action.ts";
 import { openFollower } from "../follower.ts";
@@ -29,7 +30,7 @@ export function computeKeeper(
   const market = contracts.compute;
   if (market === undefined) return () => Promise.resolve([]);
   const coin = contracts.classToken(deployment.addresses.asset); // only its ERC-20 functions are used
-  const follow = follower.follow({ names: ["compute"], open: openBook });
+  const follow = follower.follow({ names: ["compute"], events: BOOK_EVENTS, open: openBook });
   const one = seriesKeeper(contracts, market, parts.recorder);
   const runErrands = openErrands(parts.dayErrandCount);
   /** Series that are settled and owe nothing but dust. */
