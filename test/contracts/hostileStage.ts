@@ -26,6 +26,8 @@ export interface Verb {
   readonly name: string;
   /** Tokens into the contract, out of it to a person, or none at all. */
   readonly moves: "in" | "out" | "nothing";
+  /** The world of a verb that does not run on a loan. */
+  readonly world?: () => Promise<EnforcementWorld>;
   readonly ready: (w: EnforcementWorld) => Promise<Ready>;
 }
 

@@ -52,7 +52,7 @@ function describeVerb(verb: Verb, doors: (w: EnforcementWorld) => readonly strin
   let snapshot: Awaited<ReturnType<EnforcementWorld["networkHelpers"]["takeSnapshot"]>>;
 
   before(async () => {
-    w = await loanWorld();
+    w = await (verb.world ?? loanWorld)();
     ready = await verb.ready(w);
     runAt = (await w.networkHelpers.time.latest()) + 600;
     snapshot = await w.networkHelpers.takeSnapshot();
