@@ -1,6 +1,7 @@
 import { priceWad, type Offer } from "./book.ts";
 import type { OrderRecord, OrderTerms } from "../schemas/exchange.ts";
 import type { Order } from "../protocol/fill.ts";
+import { demand } from "../protocol/refusal.ts";
 
 /** An order from the API with its amounts as numbers, and its signature. */
 export interface SignedOffer extends Offer {
@@ -8,8 +9,17 @@ export interface SignedOffer extends Offer {
   readonly signature: string;
 }
 
-/** An order from the API with its amounts as numbers. */
+/**
+ * An order from the API or a file with its amounts as numbers. The encoder also takes other spellings of a side or an
+ * address, which comparisons would miss, so those are refused.
+ */
 export function orderOfTerms(terms: OrderTerms): Order {
+  const { maker, taker, shareToken, asset, isSell } = terms;
+  const isAddress = (given: unknown) => typeof given === "string" && /^0x[0-9a-fA-F]{40}$/.test(given);
+  demand(typeof isSell === "boolean" && [maker, taker, shareToken, asset].every(isAddress), "Order_Malformed", {
+    en: "An order has a malformed side or address. Ask its maker for it again, or tell the platform.",
+    ja: "注文の売買区分またはアドレスの形式が正しくありません。注文者に再送を依頼するか、プラットフォームに連絡してください。",
+  });
   return {
     ...terms,
     shares: BigInt(terms.shares),

@@ -124,8 +124,17 @@ async function receive<T>(href: string, init: Asking = {}): Promise<Received<T>>
   const body: unknown = await response
     .json()
     .catch((error: unknown) => (error instanceof SyntaxError ? undefined : unreachable()));
-  if (response.ok && body !== undefined) return { data: body as T, blockNumber };
-  throw problemIn(response, body);
+  if (!response.ok || body === undefined) throw problemIn(response, body);
+  if (/^\/v1\/lease-drafts(\?|$)/.test(href)) await checkDrafts(body as Partial<Answers["/v1/lease-drafts"]>);
+  return { data: body as T, blockNumber };
+}
+
+/** No page shows terms that could be signed as others. */
+async function checkDrafts({ items = [] }: Partial<Answers["/v1/lease-drafts"]>): Promise<void> {
+  const drafts = [items].flat(); // as `useList` reads them, also if they are no list
+  if (drafts.length === 0) return;
+  const { areWellFormed, MALFORMED } = await import("../../server/protocol/leasing/termsForm.ts");
+  if (!areWellFormed(drafts)) throw new ApiProblem(422, "Draft_Malformed", MALFORMED.en, MALFORMED);
 }
 
 /** Waits while the API lacks the visitor's last transaction, unless it has carried out a change all the same. */
