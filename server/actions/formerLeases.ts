@@ -26,9 +26,12 @@ export function formerWarnings(former: readonly FormerLease[] | null): Text[] {
   return former === null ? [NOT_CHECKED] : formerLeaseWords(former).map(({ words }) => words);
 }
 
+/** Contracts whose version cannot be read are searched too. */
+const mayHaveFormerLeases = ({ contracts }: PlantingSource) => isBeforeRevision(contracts).catch(() => true);
+
 /** The former leases of a facility's lots; null if neither portal nor node can tell. */
 export async function formerLeasesOf(source: PlantingSource, facility: string): Promise<readonly FormerLease[] | null> {
-  if (!(await isBeforeRevision(source.contracts))) return [];
+  if (!(await mayHaveFormerLeases(source))) return [];
   // A portal can be behind the chain, and an older one lacks the field.
   const shown = await source.api?.request<Partial<Facility>>("GET", `v1/facilities/${facility}`).catch(() => undefined);
   return shown?.formerLeases ?? (await searchFormerLeases(source, facility).catch(() => null));
@@ -40,6 +43,6 @@ export async function formerLeasesBefore(
   listings: readonly Listing[],
   asset: string,
 ): Promise<FormerLease[] | null> {
-  if (listings.length === 0 || !(await isBeforeRevision(source.contracts))) return [];
+  if (listings.length === 0 || !(await mayHaveFormerLeases(source))) return [];
   return await searchFormerLeasesBefore(source, listings, asset).catch(() => null);
 }
