@@ -83,7 +83,8 @@ for (const isOlder of [false, true])
         const { transaction, done, said, calls } = await govern(
           `call ${appointment()} --as ${world.cast.admin.address}`,
         );
-        expect([done, said, calls.flatMap(({ warning }) => warning ?? [])]).to.deep.equal([CHECKED, "", []]);
+        expect([done, calls.flatMap(({ warning }) => warning ?? [])]).to.deep.equal([CHECKED, []]);
+        expect(said).to.match(isOlder ? /^Warning: With this deployment's Faults.*\n$/ : /^$/);
         const ask = () =>
           answerOrRefusal(world.provider.call({ to: transaction.to, data: transaction.data, from: world.cast.admin }));
         expect(await ask()).to.be.a("string");
