@@ -5,6 +5,7 @@ import { inTurn, type View } from "../../chain/events.ts";
 import { answerOrNull } from "../markets/markets.ts";
 import type { Tokens } from "../tokens.ts";
 import { NO_FIGURES, type Entry } from "./entries.ts";
+import { readLedgerEvents } from "./ledgerEvents.ts";
 
 // What an account lent and borrowed. Interest counts when money moves: it is what a withdrawal or a repayment has more
 // than the average cost of its shares.
@@ -40,7 +41,10 @@ export async function loanEntriesOf(
   const liquidated = eventSql("markets", "Liquidate", "e");
   const created = eventSql("markets", "CreateMarket", "m");
   const recovered = eventSql("markets", "Recover", "r");
-  const { rows } = await db.query<LoanEvent>(
+  const isOwn = `(${moved.is} and ${moved.text("onBehalf")} = $1 or ${liquidated.is} and ${liquidated.text("borrower")} = $1)
+    and e.block <= $2`;
+  const rows = await readLedgerEvents<LoanEvent>(
+    db,
     `select e.block, e.log_index "logIndex", b.time at, e.tx_hash "transactionHash", e.contract, e.name, e.args,
        ${created.json("params")} params,
        -- A recovery emits Repay, Borrow and Recover, one after the other.
@@ -48,17 +52,16 @@ export async function loanEntriesOf(
          and r.log_index = e.log_index + case e.name when 'Repay' then 2 when 'Borrow' then 1 end) "isRecovery"
      from events e join blocks b on b.number = e.block
        join events m on ${created.is} and ${created.text("id")} = ${moved.text("id")}
-     where (${moved.is} and ${moved.text("onBehalf")} = $1 or ${liquidated.is} and ${liquidated.text("borrower")} = $1)
-       and e.block <= $2 order by e.block, e.log_index`,
-    [account, head.number],
+          -- Anyone can open a market for a token that only calls itself USDC, and lend it in another's name.
+     where ${isOwn} and (${created.text("params.loanToken")} = $3 or ${moved.text("id")} in (
+       select ${moved.text("id")} from events e
+       where ${isOwn} and (e.name in ('Borrow', 'Withdraw') or ${moved.text("caller")} = $1)))
+     order by e.block, e.log_index`,
+    [account, head.number, asset],
   );
   const markets = await inTurn([...Map.groupBy(rows, ({ args }) => args.id).values()], async (events) => {
     const { loanToken, collateralToken } = events[0]!.params;
-    // Anyone can open a market for a token that only calls itself USDC, and lend it in another's name.
-    const hasActed = events.some(
-      ({ name, args }) => name === "Borrow" || name === "Withdraw" || ("caller" in args && args.caller === account),
-    );
-    if (loanToken !== asset && !hasActed) return [];
+
     const coin = await answerOrNull(tokens.factsOf(loanToken, head));
     if (coin === null) return [];
     const token = (await answerOrNull(tokens.factsOf(collateralToken, head))) ?? { symbol: "", decimalCount: 0 };

@@ -2,6 +2,7 @@ import type { Hex } from "../../protocol/bytes.ts";
 import { eventSql, type NamedEvent } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { CREATED, facilityCreated, type Created } from "../facility/deals.ts";
+import { readLedgerEvents } from "./ledgerEvents.ts";
 
 // Events that concern an account's shares of one class: those of the class, its facility, the exchange, the markets and
 // the leverage helper.
@@ -84,7 +85,12 @@ export async function shareEvents(
     ${liquidated.text("borrower")})`;
   // Each kind of event is found by an index of its own.
   const found = (condition: string) => `select e.block, e.log_index from events e where ${condition}`;
-  const { rows } = await db.query<ShareEvent>(
+  // Anybody can send empty transfers. Only that of a recovery counts, because it marks where the lost wallet's ledger ends.
+  const isMove = `e.address = $2 and ${transfer.is} and (${transfer.text("value")} <> '0'
+    or e.tx_hash in (select e.tx_hash from events e where e.address = $2 and ${recovered.is}))`;
+  return await readLedgerEvents<ShareEvent>(
+    db,
+
     `with market as (select ${created.text("id")} id from events e where ${created.is}
          and ${created.text("params.collateralToken")} = $2),
        -- Transactions that the leverage helper made for the account: there it holds the account's shares.
@@ -93,8 +99,8 @@ export async function shareEvents(
        places as (
          ${found(`e.address = $2 and (${accrued.is} or ${lossAccrued.is})`)}
          union ${found(`e.address = $2 and ${claimed.is} and ${claimed.text("holder")} = $1`)}
-         union ${found(`e.address = $2 and ${transfer.is} and ${from} = $1`)}
-         union ${found(`e.address = $2 and ${transfer.is} and ${to} = $1`)}
+         union ${found(`${isMove} and ${from} = $1`)}
+         union ${found(`${isMove} and ${to} = $1`)}
          union ${found(`e.address = $2 and ${recovered.is} and $1 in (${recovered.text("lost")}, ${recovered.text("to")})`)}
          union ${found(`${loanRecovered.is} and ${loanRecovered.text("id")} in (select id from market)
            and $1 in (${loanRecovered.text("lost")}, ${loanRecovered.text("successor")})`)}
@@ -113,5 +119,4 @@ export async function shareEvents(
      where e.block <= $3 order by e.block, e.log_index`,
     [account, token, head.number, leverage, deal.address],
   );
-  return rows;
 }

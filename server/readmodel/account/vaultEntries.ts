@@ -8,6 +8,7 @@ import type { VaultPlace } from "../../protocol/currencies.ts";
 import type { Tokens } from "../tokens.ts";
 import { NO_FIGURES, type Entry } from "./entries.ts";
 import type { LedgerOptions } from "./flows.ts";
+import { readLedgerEvents } from "./ledgerEvents.ts";
 
 // An account's deposits in the vault and its redemptions. Shares in the queue are the account's until it claims their
 // money: that is when they count as sold.
@@ -46,11 +47,14 @@ export async function vaultLedgerOf(
     eventSql("vault", "RedeemRequest", "e").text("controller"),
     eventSql("vault", "CancelRedeemClaim", "e").text("receiver"),
   ];
-  const { rows } = await db.query<VaultEvent>(
+  const movedShares = `coalesce(${eventSql("vault", "Transfer", "e").text("value")}, ${eventSql("vault", "Deposit", "e").text("shares")})`;
+  const rows = await readLedgerEvents<VaultEvent>(
+    db,
+
     `select e.block, e.log_index "logIndex", b.time at, e.tx_hash "transactionHash", e.contract, e.name, e.args
      from events e join blocks b on b.number = e.block
      where ${eventSql("vault", NAMES, "e").is} and $1 in (${parties.join(", ")}) and e.block <= $2
-       and e.address = $3 order by e.block, e.log_index`,
+       and e.address = $3 and ${movedShares} <> '0' order by e.block, e.log_index`,
     [account, head.number, place.address],
   );
   if (rows.length === 0) return { place, entries: [], costAssets: 0n, unknownCostShares: 0n };
@@ -59,7 +63,7 @@ export async function vaultLedgerOf(
   const basis = openBasis(method);
   const entries = rows.flatMap((event): Entry[] => {
     const move = moveOf(event, account, place.address);
-    if (move === undefined || move.shares === 0n) return [];
+    if (move === undefined) return [];
     const { shares, assets = 0n } = move;
     const isReceived = move.kind === "Received";
     const unknownShares = shares < 0n ? unknownSharesOf(basis, -shares) : isReceived ? shares : 0n;
