@@ -174,6 +174,7 @@ describe("a deal in trouble", () => {
     await fund();
     const said = await run(s.cast.operator, "operator pledge --lot 3");
     expect(said).to.include("SELLING").and.include("at most 150,000.00").and.include(s.cast.sponsor.address);
+    expect(said).to.match(new RegExp(`Offered to\\W+facility .+, ${await s.contracts.registry.lienOfferedTo(3)}`));
     expect(said).not.to.match(/Lien released|if it is not repaid/);
     await run(s.cast.sponsor, "operator draw --lot 3");
     expect(await run(s.cast.operator, "operator release --lot 3", 1)).to.include("buy it in its auction");

@@ -73,7 +73,7 @@ export const financingWords = withLabels({
     offerHint: (evidenceClass: string) =>
       `The facility needs verification at level ${evidenceClass} of 4. The offer can be taken back until the first draw.`,
     offer: "Offer the lot",
-    offerTitle: (id: string, name: string) => `Offer lot ${id} to ${name}`,
+    offerTitle: (id: string) => `Offer lot ${id}`,
     withdrawOffer: "Take the offer back",
     // draw
     drawStep: "The sponsor draws, which pledges the lot",
@@ -192,7 +192,7 @@ export const financingWords = withLabels({
     offerHint: (evidenceClass: string) =>
       `案件には検証レベル${evidenceClass}が必要です。最初の引き出しまでは申し出を取り下げられます。`,
     offer: "ロットを申し出る",
-    offerTitle: (id: string, name: string) => `ロット${id}を${name}に申し出る`,
+    offerTitle: (id: string) => `ロット${id}を申し出る`,
     withdrawOffer: "申し出を取り下げる",
     drawStep: "スポンサーが引き出し、ロットが担保になる",
     missing: "満たされていない条件：",

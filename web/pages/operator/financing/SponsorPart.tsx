@@ -1,6 +1,8 @@
 import { Anchor, Group, Stack, Text } from "@mantine/core";
 import { Link } from "wouter";
-import { planDrawnWithdrawal, planStart, type Start } from "../../../../server/actions/operator/financing.ts";
+import type { ActionContext, Plan } from "../../../../server/actions/action.ts";
+import { payeeText } from "../../../../server/actions/lessee/payee.ts";
+import { FACILITY, planDrawnWithdrawal, planStart, type Start } from "../../../../server/actions/operator/financing.ts";
 import type { Facility, LotDetail } from "../../../../server/schemas/api.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
@@ -46,10 +48,14 @@ function Sponsored({ facility, isShown }: { facility: Facility; isShown: boolean
   const words = useWords(financingWords);
   const { address, name, state, escrowAssets, drawnAssets } = facility;
   const format = useFormatter({ unit: facility.assetSymbol, decimalCount: facility.assetDecimalCount });
-  const start = (call: Start) => planned(`${words[call]}: ${name}`, (context) => planStart(context, call, facility));
-  const withdraw = planned(`${words.withdraw}: ${name}`, (context) =>
-    planDrawnWithdrawal(context, address, facility.asset),
-  );
+  // The page has the facility's name from the API, so a dialog takes it from the chain.
+  const named = (title: string, planOf: (context: ActionContext) => Promise<Plan>) =>
+    planned(title, async (context) => {
+      const [plan, after] = await Promise.all([planOf(context), payeeText(context, address)]);
+      return { ...plan, effects: [...plan.effects, { label: FACILITY, after }] };
+    });
+  const start = (call: Start) => named(words[call], (context) => planStart(context, call, facility));
+  const withdraw = named(words.withdraw, (context) => planDrawnWithdrawal(context, address, facility.asset));
   return (
     <Group justify="space-between" gap="sm">
       <Text size="sm" component="div">

@@ -15,10 +15,10 @@ import type { financingWords } from "../../../parts/servicing/financingWords.ts"
 export function financingActions(words: (typeof financingWords)["ja"], lot: LotDetail, advance: Advance) {
   const lotId = BigInt(lot.lotId);
   return {
-    offer: planned(words.offerTitle(lot.lotId, advance.name), async (context) =>
+    offer: planned(words.offerTitle(lot.lotId), async (context) =>
       planOffer(context, lotId, await lenderOf(context, advance)),
     ),
-    withdrawOffer: planned(words.withdrawOffer, (context) => planOfferWithdrawal(context, lotId, advance.name)),
+    withdrawOffer: planned(words.withdrawOffer, (context) => planOfferWithdrawal(context, lotId)),
     release: planned(words.release, async (context) => planRelease(context, lotId, await lenderOf(context, advance))),
     // After a failure, a new preview has only the steps that are left: a second draw would borrow the amount again.
     draw: (assets: bigint, isPaying: boolean) =>
