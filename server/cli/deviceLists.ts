@@ -47,15 +47,13 @@ export function withListSources(command: Command): Command {
  * Reads a list from the folder, or else from the first oracle that has it, or else from the portal. Reading hands nothing
  * to the portal, so RACKBOND_API also serves the verbs whose `--api` has no default.
  */
-export function deviceLists({
-  publish = "published",
-  oracles,
-  allowPrivate = false,
-  api = process.env["RACKBOND_API"],
-}: ListSources): BoardsOf {
+export function deviceLists(
+  { publish = "published", oracles, allowPrivate = false, api = process.env["RACKBOND_API"] }: ListSources,
+  { readsFolder = true } = {},
+): BoardsOf {
   const failureCounts = new Map<string, number>();
   return async (root, accepts = () => true) => {
-    const kept = await keptBoards(publish, root);
+    const kept = readsFolder ? await keptBoards(publish, root) : undefined;
     if (kept !== undefined && (await accepts(kept))) return kept;
     const sources = oracleUrls(oracles).map((base) => ({ base, isPrivateAllowed: allowPrivate }));
     if (api) sources.push({ base: outboundUrl(api.endsWith("/") ? api : `${api}/`, "--api"), isPrivateAllowed: true });

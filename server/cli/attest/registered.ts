@@ -6,13 +6,14 @@ import { demandTakenKnown, findFinanced } from "../../actions/duplicates/taken.t
 import { requireModel, type AttestedDevice } from "../../audit/attestation.ts";
 import type { Seen } from "../../audit/inventory.ts";
 import { isHolding, isInUse } from "../../audit/listings.ts";
+import { Failure } from "../../base/failure.ts";
 import { ZERO_BYTES32, type Hex } from "../../protocol/bytes.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { keccakText } from "../../protocol/keccak.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
 import { namesOf, parseBoards, type Board } from "../../protocol/telemetry/boardNames.ts";
 import { nodeKeyHash } from "../../protocol/telemetry/identity.ts";
-import { namedIdentityRoot, parseIdentities } from "../../protocol/telemetry/identityTree.ts";
+import { namedIdentityRoot, parseIdentities, type NamedDevice } from "../../protocol/telemetry/identityTree.ts";
 import { fileSources } from "../../store/fileSources.ts";
 import { deviceLists } from "../deviceLists.ts";
 import { VENDOR_LEVEL, throwInWords, type LotChain } from "./lotChain.ts";
@@ -72,12 +73,12 @@ async function requireAlone(
   };
   const chain = { contracts, provider: registry.runner!.provider!, deployment: { startBlock }, boardsOf };
   const check = { lotId, purpose: "attest", boards: devices, withClaims: true } as const;
-  const { warnings, others, unknown, hadEvidence } = await compareLot(chain, check).catch(throwInWords);
+  const { warnings, others, unknown, hadEvidence, isBound } = await compareLot(chain, check).catch(throwInWords);
 
   // Only the evidence shows a board that another lot registered under an unrelated name. A swap does not free
   // the boards of a facility, so the evidence for its former lists counts too.
   const own = new Map(devices.flatMap((device, index) => namesOf(device).map((name) => [name, index] as const)));
-  const financed = await findFinanced(chain, lotId, others);
+  const financed = await findFinanced(chain, { lotId, isBound }, others);
   for (const listing of new Set([...others.filter((one) => isInUse(one) && one.wasAttested), ...financed])) {
     const { lotId: other, vendorHash = ZERO_BYTES32 } = listing;
     const evidenceHash = financed.includes(listing)
@@ -101,7 +102,20 @@ async function requireAlone(
   const unseen = unknown.find((one) => one.lotId !== lotId && one.wasAttested && isHolding(one));
   if (unseen !== undefined && ((sources.length === 0 && further === undefined) || !hadEvidence))
     throw reasons.get(unseen.root)!;
-  if (options.withInventory) await demandTakenKnown(chain, lotId, unknown);
+  if (options.withInventory) {
+    await demandTakenKnown(chain, lotId, unknown);
+    // Level 1 for a list that other auditors cannot read would stop their lots. They read the portal, if there is one.
+    const root = namedIdentityRoot(devices, keyHashOf);
+    const isOwn = (named: readonly NamedDevice[]) => namedIdentityRoot(named, keyHashOf) === root;
+    const isPublished = api
+      ? (await deviceLists({ api }, { readsFolder: false })(root, isOwn)) !== undefined
+      : (sources.length === 0 && further === undefined) || (await boardsOf(root)) !== undefined;
+    if (!isPublished)
+      throw new Failure(
+        "Inventory_NotPublished",
+        `the GPUs of lot ${lotId} are not published at ${api ? "this API" : "any source that you named"}; ask its operator to run: rackbond operator publish`,
+      );
+  }
   for (const { en } of warnings) process.stderr.write(`Warning: ${en}\n`);
   return unknown.some((one) => one.mayHaveEvidence);
 }

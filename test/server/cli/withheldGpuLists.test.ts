@@ -25,6 +25,19 @@ describe("while a portal withholds the list of another lot", function () {
     return await run(portal.url).finally(() => portal.close());
   };
 
+  it("attest gives no level 1 to a list that was never published, which would stop other lots", async () => {
+    const lot = await stage.register({}, stage.newList(1), false);
+    expect((await stage.vendor(lot, "--with-inventory")).said).to.include("not published at this API");
+    expect(await stage.registry.evidenceClass(lot.lotId)).to.equal(0n);
+  });
+
+  it("attest gives no level 1 to a list that only another source has", async () => {
+    const lot = await stage.register();
+    const attest = (url: string) => stage.vendor(lot, "--api", url, "--with-inventory", "--dry-run");
+    expect((await without(lot, attest)).said).to.include("not published at this API");
+    expect((await attest(stage.program.apiUrl)).code).to.equal(0);
+  });
+
   it("a copy is refused before the first pledge, until that lot's evidence is revoked", async () => {
     const { serials, uuids, inventory } = makeTwoNames(stage);
     const first = await stage.register({}, serials);
