@@ -64,7 +64,7 @@ export async function listedLoan(w: LetLots): Promise<Facility> {
   const terms = { ...NO_TERMS, listings: w.listings, datesAt, bonds: w.bonds };
   const settings = { ...w.dealSettings, ...EARLY, ...w.valued };
   await w.facilities.createWithOwnership(settings, terms, NO_DEBT_TERMS, false, w.carol);
-  const [created] = await w.facilities.queryFilter(w.facilities.filters.OwnershipSet());
+  const created = (await w.facilities.queryFilter(w.facilities.filters.OwnershipSet())).at(-1);
   const facility = await w.ethers.getContractAt("Facility", created!.args.facility);
   await w.perform(facility);
 

@@ -126,7 +126,8 @@ describe("tables for people", () => {
       const { sheets } = await asked(sample, url, auditor);
       const [first, ...parts] = sheets;
       // JSON has optional fields last, but a facility's newer columns follow its optional ones.
-      const order = url === "/v1/facilities" ? FacilitySchema.properties : {};
+      const callPrices = { pricesWad: null, drawnAssets: null };
+      const order = url === "/v1/facilities" ? { ...FacilitySchema.properties, callPrices } : {};
       const empty = url.includes("/flows") ? { unknownCostShares: null, uncertainGainAssets: null } : {};
       expect(first!.data.slice(1).map(plain), url).to.deep.equal(
         items.map((item) => rowOf({ ...order, ...item, ...empty })),
