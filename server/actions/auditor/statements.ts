@@ -22,6 +22,7 @@ import {
 } from "../action.ts";
 import { textField } from "../fields.ts";
 import { sentence, time, type Figure } from "../figures.ts";
+import { payeeText } from "../lessee/payee.ts";
 import { folded } from "../ranks.ts";
 import { auditorRefusal } from "./role.ts";
 
@@ -65,7 +66,8 @@ const WORDS = {
 };
 
 export interface Stating {
-  /** The address of the contract that it is about, and how that is shown. */
+    /** The address of the contract that it is about, and how that is shown if it is the telemetry or the vault. */
+
   readonly subject: string;
   readonly subjectName: Figure;
   readonly fromEpoch: bigint;
@@ -129,7 +131,10 @@ export async function planStatement(context: ActionContext, stating: Stating): P
       return undefined;
     },
   };
-  const hash = statementHash(domain, statement);
+    const hash = statementHash(domain, statement);
+  // A page has a facility's name from the API.
+  const { telemetry, vault } = context.deployment.addresses;
+  const subjectName = [telemetry, vault].includes(subject) ? stating.subjectName : await payeeText(context, subject);
   return {
     done: sentence(
       "You recorded your statement, and published its findings.",
@@ -141,7 +146,7 @@ export async function planStatement(context: ActionContext, stating: Stating): P
       publish,
     ],
     effects: [
-      { label: WORDS.subject, after: stating.subjectName },
+      { label: WORDS.subject, after: subjectName },
       { label: WORDS.fromHour, after: time(epochStartAt(fromEpoch)) },
       { label: WORDS.toHour, after: time(epochStartAt(toEpoch)) },
       { label: WORDS.opinion, after: WORDS[opinion], tone: opinion === "unqualified" ? undefined : "warn" },

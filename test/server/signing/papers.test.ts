@@ -303,6 +303,13 @@ describe("papers that are signed beside a false portal", () => {
       expect(await s.done(s.cast.auditor, `${STATE} "rackbond one" --dry-run`)).to.contain(s.facility);
     });
 
+        it("shows the facility's address and its name on the chain, whatever name a page gives", async () => {
+      const toEpoch = await s.contracts.telemetry.lastEpoch();
+      const stating = { subject: s.facility, subjectName: "Other", fromEpoch: toEpoch, toEpoch, findings: "None." };
+      const { effects } = await planStatement(contextOf(s.cast.auditor.address), { ...stating, opinion: "adverse" });
+      expect(effects[0]!.after).to.include({ en: `facility Rackbond One, ${s.facility}` });
+    });
+
     it("names the chain's report, and not the portal's", async () => {
       const { telemetry } = s.contracts;
       const toEpoch = await telemetry.lastEpoch();
