@@ -111,9 +111,12 @@ function coverageFinding(ended: string, report: NewestReport, lotCount: bigint):
   };
 }
 
-export async function bondFindings({ contracts, deployment }: Network, firms: readonly Firm[]): Promise<Finding[]> {
+export async function bondFindings(
+  { contracts, deployment, signers }: Network,
+  firms: readonly Firm[],
+): Promise<Finding[]> {
   const [short, symbol] = await Promise.all([
-    shortOracleBondsOf(contracts),
+    shortOracleBondsOf(contracts, signers),
     contracts.classToken(deployment.addresses.asset).symbol(),
   ]);
   const lacking = firms.filter(({ signer }) => short.some((one) => one.signer === signer));

@@ -4,10 +4,10 @@ import type { Contracts } from "../protocol/contracts.ts";
  * The oracles whose standing bond is short. A request to withdraw never expires, so an oracle
  * that makes one before it is appointed can leave with its bond while its last reports can still be challenged.
  */
-export async function shortOracleBondsOf({ bonds, telemetry }: Contracts) {
+export async function shortOracleBondsOf({ bonds, telemetry }: Contracts, signers?: readonly string[]) {
   const requiredAssets = await bonds.requiredOracleAssets();
   const short: { signer: string; warning: string }[] = [];
-  for (const signer of await telemetry.signers()) {
+  for (const signer of signers ?? (await telemetry.signers())) {
     const bondId = await bonds.oracleBondId(signer);
     const standingAssets = await bonds.standingAssets(bondId);
     if (standingAssets >= requiredAssets) continue;
