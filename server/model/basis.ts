@@ -16,18 +16,20 @@ interface Parcel {
 export interface Basis {
   readonly method: BasisMethod;
   readonly parcels: Parcel[];
+  /** The sums of the parcels, which a ledger needs after each of its events. */
+  readonly total: Pick<Parcel, "shares" | "costAssets">;
 }
 
 export function openBasis(method: BasisMethod): Basis {
-  return { method, parcels: [] };
+  return { method, parcels: [], total: { shares: 0n, costAssets: 0n } };
 }
 
-export function sharesOf({ parcels }: Basis): bigint {
-  return parcels.reduce((sum, { shares }) => sum + shares, 0n);
+export function sharesOf({ total }: Basis): bigint {
+  return total.shares;
 }
 
-export function costOf({ parcels }: Basis): bigint {
-  return parcels.reduce((sum, { costAssets }) => sum + costAssets, 0n);
+export function costOf({ total }: Basis): bigint {
+  return total.costAssets;
 }
 
 /** How many of the oldest `shares` (by default all) have an unknown cost. */
@@ -57,7 +59,15 @@ export function unknownCostOf(unknownShares: bigint, shares: bigint, assets = 0n
 }
 
 /** Adds shares with their cost. With the method `average`, all shares are one parcel, so one unknown cost hides all. */
-export function acquire({ method, parcels }: Basis, shares: bigint, costAssets: bigint, isUnknown = false): void {
+export function acquire(
+  { method, parcels, total }: Basis,
+  shares: bigint,
+  costAssets: bigint,
+  isUnknown = false,
+): void {
+  total.shares += shares;
+  total.costAssets += costAssets;
+
   const [first] = parcels;
   if (method === "average" && first !== undefined) {
     first.shares += shares;
@@ -67,7 +77,7 @@ export function acquire({ method, parcels }: Basis, shares: bigint, costAssets: 
 }
 
 /** Removes shares, the oldest first, and returns their cost. If there are fewer, removes all. `heir` gets them. */
-export function dispose({ parcels }: Basis, shares: bigint, heir?: Basis): bigint {
+export function dispose({ parcels, total }: Basis, shares: bigint, heir?: Basis): bigint {
   let left = shares;
   let basisAssets = 0n;
   while (left > 0n && parcels.length > 0) {
@@ -81,6 +91,8 @@ export function dispose({ parcels }: Basis, shares: bigint, heir?: Basis): bigin
     left -= taken;
     if (parcel.shares === 0n) parcels.shift();
   }
+  total.shares -= shares - left;
+  total.costAssets -= basisAssets;
   return basisAssets;
 }
 
@@ -88,9 +100,9 @@ export function dispose({ parcels }: Basis, shares: bigint, heir?: Basis): bigin
  * Takes off the part of the cost that `assets`, which are repaid or written off, are of `outstandingAssets`. Returns that
  * cost. It is rounded once for all parcels and to the nearest unit, so that shares bought at par show no gain.
  */
-export function release({ parcels }: Basis, assets: bigint, outstandingAssets: bigint): bigint {
+export function release(basis: Basis, assets: bigint, outstandingAssets: bigint): bigint {
   let [costAssets, released] = [0n, 0n];
-  for (const parcel of parcels) {
+  for (const parcel of basis.parcels) {
     costAssets += parcel.costAssets;
     const total =
       outstandingAssets <= assets
@@ -99,5 +111,6 @@ export function release({ parcels }: Basis, assets: bigint, outstandingAssets: b
     parcel.costAssets -= total - released;
     released = total;
   }
+  basis.total.costAssets -= released;
   return released;
 }

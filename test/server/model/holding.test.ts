@@ -1,5 +1,6 @@
 import { expect } from "chai";
 import fc from "fast-check";
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import {
   acquire,
   costOf,
@@ -23,6 +24,7 @@ import {
   receive,
   take,
 } from "../../../server/model/holding.ts";
+import { sum } from "../../../server/protocol/bigints.ts";
 
 const RAY = 10n ** 27n;
 const flat = (assets: bigint) => ({ assets, incomeAssets: 0n });
@@ -49,6 +51,17 @@ describe("what shares cost", () => {
     expect(release(basis, 150n, 150n)).to.equal(135n);
   });
 
+  it("gives its sums after each of 50,000 receipts without adding the parcels again", function () {
+    this.timeout(scaledMs(2_000));
+    const basis = openBasis("fifo");
+    let both = 0n;
+    for (let count = 0; count < 50_000; count++) {
+      acquire(basis, 1n, 2n);
+      both = sharesOf(basis) + costOf(basis);
+    }
+    expect(both).to.equal(150_000n);
+  });
+
   it("is conserved: what was added equals what was removed plus what is left", () => {
     const step = fc.record({ isIn: fc.boolean(), shares: fc.bigInt(1n, 10n ** 12n), cost: fc.bigInt(0n, 10n ** 12n) });
     const steps = fc.array(step, { maxLength: 30 });
@@ -66,6 +79,10 @@ describe("what shares cost", () => {
             if (sharesOf(basis) > 0n) gone += release(basis, cost / 7n, most);
           }
           expect(costOf(basis)).to.equal(paid - gone);
+          expect([sharesOf(basis), costOf(basis)]).to.deep.equal([
+            sum(basis.parcels.map((one) => one.shares)),
+            sum(basis.parcels.map((one) => one.costAssets)),
+          ]);
           if (sharesOf(basis) === 0n) expect(costOf(basis)).to.equal(0n);
         }
       }),

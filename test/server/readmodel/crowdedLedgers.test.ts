@@ -53,7 +53,7 @@ describe("an account's ledgers beside a stranger's events", function () {
       deal: { address: addressOf(11) },
     } as never);
   const readVault = (account: string) =>
-    vaultLedgerOf(view(), TOKENS, { account, method: "fifo" } as never, { address: VAULT, asset: COIN });
+    vaultLedgerOf(view(), TOKENS, { account, method: "fifo" } as never, { address: VAULT, asset: COIN, code: "USD" });
   const readLoans = (account: string) => loanEntriesOf(view(), TOKENS, account, COIN);
 
   before(async () => {
