@@ -197,6 +197,9 @@ export const IdentitySearchSchema = Type.Object(
         strict,
       ),
     ),
+    omittedLienCount: Type.Optional(
+      Type.Integer({ minimum: 1, description: "older events that liens lacks; it has ten of each kind for each lot" }),
+    ),
     unknownRoots: Type.Array(Hash, {
       description:
         "lots whose devices could not be searched, because their identities are not published here, or not indexed yet, or too many lots that were never attested have this device; by identity root",

@@ -66,7 +66,7 @@ const WORDS = {
 };
 
 export interface Stating {
-    /** The address of the contract that it is about, and how that is shown if it is the telemetry or the vault. */
+  /** The address of the contract that it is about, and how that is shown if it is the telemetry or the vault. */
 
   readonly subject: string;
   readonly subjectName: Figure;
@@ -131,7 +131,7 @@ export async function planStatement(context: ActionContext, stating: Stating): P
       return undefined;
     },
   };
-    const hash = statementHash(domain, statement);
+  const hash = statementHash(domain, statement);
   // A page has a facility's name from the API.
   const { telemetry, vault } = context.deployment.addresses;
   const subjectName = [telemetry, vault].includes(subject) ? stating.subjectName : await payeeText(context, subject);

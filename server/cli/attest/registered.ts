@@ -102,11 +102,10 @@ async function requireAlone(
   const unseen = unknown.find((one) => one.lotId !== lotId && one.wasAttested && isHolding(one));
   if (unseen !== undefined && ((sources.length === 0 && further === undefined) || !hadEvidence))
     throw reasons.get(unseen.root)!;
-    if (options.withInventory) await demandTakenKnown(chain, lotId, unknown);
+  if (options.withInventory) await demandTakenKnown(chain, lotId, unknown);
   // Level 1 for a list that other auditors cannot read would stop their lots. They read the portal, if there is one.
   // A list that is attested or bound stops them already, so its renewal does not wait for the portal.
   if (options.withInventory && !isBound && (await registry.evidenceClass(lotId)) === 0n) {
-
     const root = namedIdentityRoot(devices, keyHashOf);
     const isOwn = (named: readonly NamedDevice[]) => namedIdentityRoot(named, keyHashOf) === root;
     const isPublished = api

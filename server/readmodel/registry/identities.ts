@@ -73,7 +73,7 @@ export async function searchOf(view: View, anchor: Hex, found: FoundBoards): Pro
     places: found.places.map(placeOf),
     claims: found.claims.map(claimOf),
     duplicates: await duplicatesOf(view, [anchor, ...all.map(({ board }) => identityAnchor(board.name))]),
-    liens: await liensOf(view, lotIds),
+    ...(await liensOf(view, lotIds)),
     unknownRoots: found.unknownRoots,
     unnamedRoots: found.unnamedRoots,
   };
@@ -118,21 +118,33 @@ async function duplicatesOf({ db }: View, anchors: readonly Hex[]): Promise<Iden
   }));
 }
 
-async function liensOf({ db }: View, lotIds: readonly bigint[]): Promise<IdentitySearch["liens"]> {
+/** An offer costs its operator little gas. Each kind is counted by itself, so that offers hide no lien that was taken. */
+const MAX_LIEN_EVENT_COUNT = 10;
+
+/** The newest lien events of each kind of these lots, the oldest first. */
+export async function liensOf(
+  { db }: View,
+  lotIds: readonly bigint[],
+): Promise<Pick<IdentitySearch, "liens" | "omittedLienCount">> {
   const lotId = eventSql("registry", ["LienOffered", "LienTaken", "LienReleased", "LotPassed"], "e").text("lotId");
   const { rows } = await db.query<
-    NamedEvent<"registry", keyof typeof LIEN_EVENTS> & { at: bigint; transactionHash: Hex }
+    NamedEvent<"registry", keyof typeof LIEN_EVENTS> & { at: bigint; transactionHash: Hex; allCount: number }
   >(
-    `select e.name, e.args, b.time at, e.tx_hash "transactionHash" from events e join blocks b on b.number = e.block
-     where e.contract = 'registry' and e.name = any ($1::text[]) and ${lotId} = any ($2::text[])
-     order by e.block, e.log_index`,
-    [Object.keys(LIEN_EVENTS), lotIds.map(String)],
+    `select e.name, e.args, b.time at, e.tx_hash "transactionHash", r."allCount"
+     from (select e.block, e.log_index, count(*) over ()::int4 "allCount",
+         row_number() over (partition by ${lotId}, e.name order by e.block desc, e.log_index desc) place
+       from events e where e.contract = 'registry' and e.name = any ($1::text[]) and ${lotId} = any ($2::text[])) r
+       join events e using (block, log_index) join blocks b on b.number = e.block
+     where r.place <= $3 order by e.block, e.log_index`,
+    [Object.keys(LIEN_EVENTS), lotIds.map(String), MAX_LIEN_EVENT_COUNT],
   );
-  return rows.map(({ name, args, at, transactionHash }) => ({
+  const liens = rows.map(({ name, args, at, transactionHash }) => ({
     lotId: args.lotId,
     event: LIEN_EVENTS[name],
     account: "holder" in args ? args.holder : "to" in args ? args.to : args.operator,
     at: String(at),
     transactionHash,
   }));
+  const omittedLienCount = (rows[0]?.allCount ?? 0) - rows.length;
+  return { liens, ...(omittedLienCount > 0 && { omittedLienCount }) };
 }

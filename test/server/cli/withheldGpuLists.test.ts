@@ -38,10 +38,12 @@ describe("while a portal withholds the list of another lot", function () {
     expect((await attest(stage.program.apiUrl)).code).to.equal(0);
   });
 
-    it("attest renews the evidence of its own list from another source", async () => {
+  it("attest renews the evidence of its own list from another source", async () => {
     const lot = await stage.register();
     expect((await stage.vendor(lot, "--with-inventory")).code).to.equal(0);
-    const { code, said } = await without(lot, (url) => stage.vendor(lot, "--api", url, "--with-inventory", "--dry-run"));
+    const { code, said } = await without(lot, (url) =>
+      stage.vendor(lot, "--api", url, "--with-inventory", "--dry-run"),
+    );
     expect(code, said).to.equal(0);
   });
 

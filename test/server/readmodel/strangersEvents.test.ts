@@ -10,6 +10,7 @@ import type { Hex } from "../../../server/protocol/bytes.ts";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import { leasesAfter } from "../../../server/readmodel/lease/leases.ts";
 import { readParties } from "../../../server/readmodel/lease/numberedInvoices.ts";
+import { liensOf } from "../../../server/readmodel/registry/identities.ts";
 import { profilesAfter } from "../../../server/readmodel/registry/profiles.ts";
 import type { Store } from "../../../server/store/store.ts";
 import { openStoreIn } from "../../worlds/database.ts";
@@ -75,6 +76,8 @@ describe("lookups beside thousands of events from strangers", () => {
     await tell(4, "leases", "Opened", { leaseId: "#", lotId: "#", lessee: STRANGER, terms: TERMS }, COUNT);
     // From about this many on, a walk back through all assignments looks cheaper than the index by lease.
     await tell(4, "leases", "Assigned", { leaseId: "#", to: STRANGER }, 10 * COUNT);
+    await tell(1, "registry", "LienTaken", { lotId: "1", holder: PAYEE });
+    await tell(4, "registry", "LienOffered", { lotId: "1", to: "#" }, COUNT);
     await store.db.query("analyze events");
   });
   after(async () => {
@@ -102,6 +105,12 @@ describe("lookups beside thousands of events from strangers", () => {
     const { answer, readCount } = await countReads((view) => profilesAfter(view, { limit: 10 }, [PAYEE]));
     expect(answer).to.deep.equal([{ account: PAYEE, name: "Payee", website: null, setAt: "4" }]);
     expect(readCount).to.be.within(1, 50);
+  });
+
+  it("give a lot's newest offers of a lien, which hide no lien that was taken, and count the others", async () => {
+    const { liens, omittedLienCount } = (await countReads((view) => liensOf(view, [1n]))).answer;
+    const newest = Array.from({ length: 10 }, (_, index) => String(10_000 + COUNT - 9 + index));
+    expect([liens.map(({ account }) => account), omittedLienCount]).to.deep.equal([[PAYEE, ...newest], COUNT - 10]);
   });
 
   for (const filter of [{ lessee: LESSEE }, { lotId: 1n }])

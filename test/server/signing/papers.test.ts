@@ -303,7 +303,7 @@ describe("papers that are signed beside a false portal", () => {
       expect(await s.done(s.cast.auditor, `${STATE} "rackbond one" --dry-run`)).to.contain(s.facility);
     });
 
-        it("shows the facility's address and its name on the chain, whatever name a page gives", async () => {
+    it("shows the facility's address and its name on the chain, whatever name a page gives", async () => {
       const toEpoch = await s.contracts.telemetry.lastEpoch();
       const stating = { subject: s.facility, subjectName: "Other", fromEpoch: toEpoch, toEpoch, findings: "None." };
       const { effects } = await planStatement(contextOf(s.cast.auditor.address), { ...stating, opinion: "adverse" });

@@ -19,7 +19,7 @@ export function Found({ search }: { search: IdentitySearch }) {
   const words = useWords(recordsWords);
   const { ofLot } = useWords(recordNames);
   const { language } = useLanguage();
-  const { anchor, places, claims, duplicates, liens } = search;
+  const { anchor, places, claims, duplicates, liens, omittedLienCount } = search;
   const registrations = [...places.map((place) => ({ ...place, saidByLotIds: [] as string[] })), ...claims];
   return (
     <>
@@ -76,7 +76,10 @@ export function Found({ search }: { search: IdentitySearch }) {
           ]}
         />
       </Section>
-      <Section title={words.liens} lead={words.liensLead}>
+      <Section
+        title={words.liens}
+        lead={omittedLienCount === undefined ? words.liensLead : words.omittedLiens(omittedLienCount)}
+      >
         <DataTable
           caption={words.liens}
           rows={liens.map((lien, place) => ({ ...lien, place }))}

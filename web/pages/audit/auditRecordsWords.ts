@@ -47,6 +47,8 @@ export const recordsWords = withLabels({
     noLien: "none",
     liens: "Pledges of these lots",
     liensLead: "A pledge, or lien, lets a lender sell the lot if it is not repaid.",
+    omittedLiens: (count: number) =>
+      `Only the ten newest events of each kind are shown for a lot. Older events that are left out: ${count}.`,
     Offered: "offered",
     Taken: "taken",
     Released: "released",
@@ -144,6 +146,8 @@ export const recordsWords = withLabels({
     noLien: "なし",
     liens: "これらのロットの担保権",
     liensLead: "担保権があると、返済されない場合に貸し手がロットを売却できます。",
+    omittedLiens: (count: number) =>
+      `ロットごとに、各種類の新しい10件だけを表示しています。省略された古い記録：${count}件。`,
     Offered: "提供",
     Taken: "設定",
     Released: "解除",
