@@ -116,7 +116,7 @@ describe("npm run bench", () => {
   for (const [args, said] of [
     [
       ["--only", "gas", "speed", "--json"],
-      "'speed' is invalid. Allowed choices are gas, ingest, epoch, api, history, tabs, scale, strangers, age, record.",
+      "'speed' is invalid. Allowed choices are gas, ingest, epoch, api, history, tabs, scale, strangers, age, record, month, years, search.",
     ],
     [["--only"], "argument missing"],
     [["--only", "age", "--lots", "351"], "'351' is invalid"],

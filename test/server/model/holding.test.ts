@@ -1,6 +1,5 @@
 import { expect } from "chai";
 import fc from "fast-check";
-import { scaledMs } from "../../../server/base/timeLimit.ts";
 import {
   acquire,
   costOf,
@@ -51,15 +50,9 @@ describe("what shares cost", () => {
     expect(release(basis, 150n, 150n)).to.equal(135n);
   });
 
-  it("gives its sums after each of 50,000 receipts without adding the parcels again", function () {
-    this.timeout(scaledMs(2_000));
-    const basis = openBasis("fifo");
-    let both = 0n;
-    for (let count = 0; count < 50_000; count++) {
-      acquire(basis, 1n, 2n);
-      both = sharesOf(basis) + costOf(basis);
-    }
-    expect(both).to.equal(150_000n);
+  it("has sums that need no parcel, so that a ledger's time grows only with its length", () => {
+    const basis = { ...twice("fifo"), parcels: [] };
+    expect([sharesOf(basis), costOf(basis)]).to.deep.equal([200n, 180n]);
   });
 
   it("is conserved: what was added equals what was removed plus what is left", () => {
