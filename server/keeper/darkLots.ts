@@ -1,5 +1,5 @@
 import { pledgedLots } from "../actions/pledgedLots.ts";
-import type { Contracts } from "../protocol/contracts.ts";
+import { answerOr, type Contracts } from "../protocol/contracts.ts";
 import { filingAt, findReportedEpoch } from "../protocol/filingAt.ts";
 import { MissingHistory } from "../protocol/history.ts";
 import { isDarkBetween, unpackMeter } from "../protocol/telemetry/meter.ts";
@@ -19,7 +19,8 @@ export function openDarkLots(contracts: Contracts): (facility: string) => Promis
     if (lotIds.length === 0) return [];
     const [lastEpoch, sharesBps] = await Promise.all([
       telemetry.lastEpoch(),
-      Promise.all(lotIds.map((lotId) => valuation.workingShareBps(lotId))),
+      // A valuation from before 0.3.0 has no working shares, so only the report counts there.
+      Promise.all(lotIds.map((lotId) => answerOr(valuation.workingShareBps(lotId), BPS))),
     ]);
     const commitment = await telemetry.commitments(lastEpoch);
     try {

@@ -56,6 +56,9 @@ describe("the limits of the keeper's own money", () => {
       { ...lessWorking, ...stepped(0n), ...pricesOf(0n), "price.isWorthless": true },
       BOUGHT,
     );
+    const olderValuation = { "valuation.workingShareBps": LACKING };
+    check("buys under a valuation that is too old for working shares", olderValuation, BOUGHT);
+    check("still goes by the newest report there", { ...olderValuation, ...unseen }, "waits: LotDark");
     check("buys no shares that it may not hold", { "senior.canReceive": false }, "waits: MayNotHold");
     check("waits without money", { "asset.balanceOf": 0n }, "waits: NoMoney");
     check(
