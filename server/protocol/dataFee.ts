@@ -1,5 +1,7 @@
 import { Interface, ZeroAddress, type JsonRpcProvider } from "ethers";
 
+import { answerOr } from "./contracts.ts";
+
 // What an L2 asks for a transaction besides the gas of its execution.
 
 /** The contract of OP Stack chains that knows these fees. */
@@ -31,6 +33,6 @@ export async function readDataFee(provider: Caller, transaction: string): Promis
 
 /** The fee that the operator of an OP Stack chain may add. Before the fork Isthmus, there is none and the call fails. */
 export async function readOperatorFee(provider: Caller, gasUnits: bigint): Promise<bigint> {
-  const [feeWei = 0n] = (await ask(provider, L1_FEES, "getOperatorFee", [gasUnits]).catch(() => undefined)) ?? [];
+  const [feeWei = 0n] = (await answerOr(ask(provider, L1_FEES, "getOperatorFee", [gasUnits]), undefined)) ?? [];
   return feeWei;
 }

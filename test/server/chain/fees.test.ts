@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { FeeData, dataLength, toBeHex } from "ethers";
+import { FeeData, dataLength, makeError, toBeHex, type CallExceptionError } from "ethers";
 
 import { codeOf } from "../../../server/base/failure.ts";
 import { suggestFeeData } from "../../../server/chain/feeData.ts";
@@ -39,18 +39,17 @@ describe("the costs of a gas key", () => {
   it("have the data fee of one byte, as the chain's contract names it", async () => {
     // The call has a selector and two words before the bytes.
     const call = ({ to, data }: { to?: unknown; data?: string | null }) =>
-      Promise.resolve(to === L1_FEES ? toBeHex(3 * (dataLength(data!) - 68), 32) : "0x");
+      Promise.resolve(to === L1_FEES ? toBeHex(3 * Math.max(0, dataLength(data!) - 68), 32) : "0x");
     expect((await readGasCosts({ getFeeData, call })).byteWei).to.equal(3n);
   });
 
-  const costsAt = async (address: string, answers: Record<string, number[]>) => {
+  const reverted = makeError("execution reverted", "CALL_EXCEPTION", { data: "0x" } as CallExceptionError);
+  const costsAt = async (address: string, answers: Record<string, number[]>, otherwise: Error = reverted) => {
     const call = ({ to, data }: { to?: unknown; data?: string | null }) => {
       if (to !== address) return Promise.resolve("0x");
       const { name } = FEES_ABI.parseTransaction({ data: data! })!;
       const answer = answers[name];
-      return answer
-        ? Promise.resolve(FEES_ABI.encodeFunctionResult(name, answer))
-        : Promise.reject(new Error("reverted"));
+      return answer ? Promise.resolve(FEES_ABI.encodeFunctionResult(name, answer)) : Promise.reject(otherwise);
     };
     const { priceWei, byteWei } = await readGasCosts({ getFeeData, call });
     return [priceWei, byteWei];
@@ -59,6 +58,11 @@ describe("the costs of a gas key", () => {
   it("have the operator's fee of an OP Stack chain that knows one", async () => {
     expect(await costsAt(L1_FEES, { getL1Fee: [2_048], getOperatorFee: [700_000] })).to.deep.equal([8n, 2n]);
     expect(await costsAt(L1_FEES, { getL1Fee: [2_048] })).to.deep.equal([1n, 2n]);
+  });
+
+  it("are not known while the node fails to give the operator's fee", async () => {
+    const costs = costsAt(L1_FEES, { getL1Fee: [2_048] }, new Error("too many requests"));
+    expect(await costs.catch((error: Error) => error.message)).to.equal("too many requests");
   });
 
   it("have the gas that Arbitrum asks for data", async () => {
