@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 
-import { Command, Option } from "commander";
+import { Command, InvalidArgumentError, Option } from "commander";
 
 import { codeOf, Failure, messageOf } from "../../base/failure.ts";
 import { unreadableText } from "../../base/unreadable.ts";
@@ -16,13 +16,14 @@ import { facilitySizeWarnings } from "../../wording/facilitySize.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { jsonText, plainLines } from "../printer.ts";
 import { writeCallPrices } from "./callPrices.ts";
-import { readDealJson } from "./dealJson.ts";
+import { readDealJson, selectDraw } from "./dealJson.ts";
 import { reportCommand } from "./report.ts";
 
 interface Flags {
   readonly template?: boolean;
   readonly schema?: boolean;
   readonly callPrices?: boolean;
+  readonly draw?: number;
   readonly json?: boolean;
 }
 
@@ -39,22 +40,32 @@ export function dealCommand(): Command {
         "write the proposed table of call prices into the file, in place of any other",
       ).conflicts(["template", "schema", "check"]),
     )
+    .addOption(
+      new Option("--draw <n>", "of a file with draws, print the ordinary deal file of this delivery, counted from 1")
+        .argParser(parseDrawNumber)
+        .conflicts(["template", "schema", "callPrices", "check"]),
+    )
     .option(
       "--check",
       "list all faults of the file, or show the deal as it is understood and run its base case (the default)",
     )
     .option("--json", "print the faults, the notes and the deal with all its defaults as one line of JSON")
     .addCommand(reportCommand())
-    .action(
-      (file: string | undefined, { template = false, schema = false, callPrices = false, json = false }: Flags) => {
-        const now = new Date(Date.now());
-        if (template) write(file, dealTemplate(dayOf(Date.UTC(now.getUTCFullYear(), now.getUTCMonth() + 2) / 1000)));
-        else if (schema) write(file, DEAL_SCHEMA);
-        else if (file !== undefined) (callPrices ? writeCallPrices : check)(file, json);
-        else
-          throw new Failure("Config_Deal", "name a deal file, or write one with: rackbond deal --template deal.json");
-      },
-    );
+    .action((file: string | undefined, flags: Flags) => {
+      const { template = false, schema = false, callPrices = false, draw, json = false } = flags;
+      const now = new Date(Date.now());
+      if (template) write(file, dealTemplate(dayOf(Date.UTC(now.getUTCFullYear(), now.getUTCMonth() + 2) / 1000)));
+      else if (schema) write(file, DEAL_SCHEMA);
+      else if (file === undefined)
+        throw new Failure("Config_Deal", "name a deal file, or write one with: rackbond deal --template deal.json");
+      else if (draw !== undefined) write(undefined, selectDraw(file, read(file), draw));
+      else (callPrices ? writeCallPrices : check)(file, json);
+    });
+}
+
+function parseDrawNumber(text: string): number {
+  if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError("must be a delivery's number, counted from 1.");
+  return Number(text);
 }
 
 function write(file: string | undefined, content: object): void {
@@ -68,13 +79,16 @@ function write(file: string | undefined, content: object): void {
   process.stdout.write(file === undefined ? text : `Wrote ${file}\n`);
 }
 
-function check(file: string, isJson: boolean): void {
-  let json: unknown;
+function read(file: string): unknown {
   try {
-    json = readDealJson(file);
+    return readDealJson(file);
   } catch (error) {
     throw new Failure("Config_Deal", unreadableText(file, error));
   }
+}
+
+function check(file: string, isJson: boolean): void {
+  const json = read(file);
   const { faults, deal, summary, notes, yieldToWorst, issueNotes = {} } = reviewOf(json);
   // So many lots are also a fault of the file. But a facility that lists none could still be given them all.
   const { lots } = Object(json) as { lots?: unknown };

@@ -17,7 +17,7 @@ import type { Start } from "./start.ts";
 export function defaultsOf(
   start: Start,
   course: Course,
-): { debt: WorstDefault & { sale: Sale | null }; classes: WorstDefault[] } {
+): { debt: WorstDefault & { sale: Sale | null }; classes: WorstDefault[]; debtLosses: number[] } {
   const { deal, firstMonth, leases, lessees, stakes } = start;
   const length = Math.max(1, ...leases.map(({ untilMonth }) => untilMonth - firstMonth));
   const starts = deal.policy?.saleMonths === undefined ? [start, { ...start, paysBills: false }] : [start];
@@ -39,6 +39,7 @@ export function defaultsOf(
   return {
     debt: { ...worst, sale: saleOf(worstPath, unit) },
     classes: stakes.map((_, index) => worstOf((path) => lossOf(path, index))),
+    debtLosses: paths.map((both) => Math.max(...both.map(debtLossOn))),
   };
 }
 

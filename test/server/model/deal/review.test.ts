@@ -102,7 +102,7 @@ describe("The summary of a deal file", () => {
   }
 
   it("changes with every field", () => {
-    const paths = pathsOf(DEAL_FILE.fields!).filter((path) => !UNSHOWN.test(path));
+    const paths = pathsOf(DEAL_FILE.fields!).filter((path) => !UNSHOWN.test(path) && !path.startsWith("/draws/"));
     expect(paths.length).to.be.above(100);
     expect(paths.filter((path) => !BASES.some((base) => new Set(summariesOf(base, path)).size === 2))).to.deep.equal(
       [],

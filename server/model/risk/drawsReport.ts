@@ -1,0 +1,162 @@
+import { DAY_SEC, YEAR_SEC } from "../../protocol/seconds.ts";
+import { dayOf, later, noonOf } from "../deal/dates.ts";
+import { delay, listFaults, listPrincipals, splitDelivery, type DrawnDeal } from "../deal/draws.ts";
+import { resolveDeal } from "../deal/resolve.ts";
+import type { DealPolicy } from "../deal/types.ts";
+import { assetsOf, decimalOf } from "../dealFigures.ts";
+import { amountOf } from "../dealFile.ts";
+import { rateOf } from "../yields.ts";
+import { agreedDatesOf, caseOf } from "./cases.ts";
+import { leadCourse } from "./course.ts";
+import { economyOf } from "./economy.ts";
+import { totalOf } from "./lettings.ts";
+import { lowestTestOf } from "./sensitivity.ts";
+import { sizerOf } from "./sizing.ts";
+import { defaultsOf } from "./worstDefault.ts";
+
+// The figures of a deal with draws. Each delivery is run and sized alone, as its facility would be, so none supports
+// another. Amounts are whole units of the deal's currency.
+
+export type DrawsReport = ReturnType<typeof reportDraws>;
+export type DrawsCase = DrawsReport["planned"];
+
+type Run = ReturnType<typeof runDraw>;
+interface Flow {
+  readonly at: number;
+  readonly amount: number;
+}
+
+/** The plan, and the case that every delivery is late. That case is null if it has faults. */
+export function reportDraws(drawn: DrawnDeal, policy: DealPolicy = {}) {
+  const { lateMonths } = drawn.draws;
+  const lateFaults = listFaults(drawn, lateMonths);
+  const late = lateFaults.length === 0 ? runDeliveries(drawn, policy, lateMonths) : null;
+  return { planned: runDeliveries(drawn, policy, 0), late, lateMonths, lateFaults };
+}
+
+function runDeliveries(drawn: DrawnDeal, policy: DealPolicy, lateMonths: number) {
+  const { committedOn, availableUntil, commitmentFeeBps, deliveries } = drawn.draws;
+  const days = deliveries.map((one) => delay(one, lateMonths).on);
+  const open = (index: number, weights?: bigint[]) =>
+    openDraw(splitDelivery(drawn, index, lateMonths, weights), policy);
+  const runs = days.map((on, index) => (on <= availableUntil ? runDraw(open(index)!) : undefined));
+  const sizes = settleSizes(drawn, runs, (index, weights) => open(index, weights)?.size());
+  const [flows, parked]: [Flow[], Flow[]] = [[], []];
+  const rows = listPrincipals(drawn).map((assets, index) => {
+    const [principal, run, on] = [Number(decimalOf(assets)), runs[index], days[index]!];
+    const [fromAt, untilAt] = [noonOf(committedOn), noonOf(run ? on : availableUntil)];
+    const commitmentFee = (principal * commitmentFeeBps * (untilAt - fromAt)) / (10_000 * 360 * DAY_SEC);
+    flows.push({ at: untilAt, amount: commitmentFee }, ...(run?.flows ?? []));
+    parked.push({ at: fromAt, amount: -principal }, { at: untilAt, amount: principal });
+    return { on, isDrawn: run !== undefined, principal, commitmentFee, ...run?.figures, ...sizes[index] };
+  });
+  const made = runs.filter((run) => run !== undefined);
+  const months = poolMonths(made);
+  const losses = groupByMonth(made.flatMap((run) => run.losses)).map(([month, own]) => ({
+    month,
+    amount: totalOf(own.map(({ amount }) => amount)),
+  }));
+  const worst = losses.toSorted((one, other) => other.amount - one.amount)[0];
+  return {
+    deliveries: rows,
+    drawn: totalOf(rows.map((row) => (row.isDrawn ? row.principal : 0))),
+    largestDebt: totalOf(rows.map((row) => row.largestDebt ?? 0)),
+    lowestCover: findLowest(rows.map((row) => row.cover)),
+    pooledCover: findLowest(months.map((one) => one.cover)),
+    commitmentFee: totalOf(rows.map((row) => row.commitmentFee)),
+    yieldOnDrawn: computeYield(flows),
+    yieldOnCommitted: computeYield([...flows, ...parked]),
+    worstDefault: worst?.amount ? worst : { month: null, amount: 0 },
+    months,
+    losses,
+  };
+}
+
+/** Undefined if the draw's file has a fault. */
+function openDraw(json: unknown, policy: DealPolicy) {
+  const { deal, reading, file, timetable } = resolveDeal(json);
+  if (reading.faults.length > 0) return undefined;
+  const start = economyOf({ ...deal, policy: { ...deal.policy, ...policy } });
+  const size = () => {
+    const { largestDebt, binding } = sizerOf(json, start).size();
+    return { largestDebt, binding };
+  };
+  const months = Math.max(...file.classes.map((one) => one.termMonths ?? one.months ?? file.termMonths!));
+  return { start, size, months, testedMonths: deal.covenants.dscrPeriods * timetable.periodMonths };
+}
+
+function runDraw({ start, size, months, testedMonths }: NonNullable<ReturnType<typeof openDraw>>) {
+  const { deal } = start;
+  const [unit, startAt, course] = [Number(amountOf(deal, "1")), noonOf(deal.startOn), leadCourse(start)];
+  const seniors = start.stakes.slice(0, -1);
+  const { path, dates } = caseOf(start, course);
+  const flows = seniors.flatMap((stake, place) => [
+    { at: startAt, amount: (path.flows[place]![0]! - stake) / unit },
+    ...dates.map((date) => ({ at: noonOf(date.on), amount: date.classes[place]!.flow })),
+  ]);
+  const agreed = agreedDatesOf(start);
+  const { debt, debtLosses } = defaultsOf(start, course);
+  const losses = debtLosses.map((loss, month) => ({
+    on: dayOf(later(startAt, month)),
+    amount: (loss * totalOf(seniors)) / unit,
+  }));
+  const gain = totalOf(flows.map(({ amount }) => amount));
+  const figures = { months, cover: lowestTestOf(deal, agreed)?.ratio ?? null, worstLoss: debt.loss, gain };
+  return { figures, size: size(), flows, agreed, losses, testedMonths };
+}
+
+/**
+ * Fixed fees and a written reserve are divided as the debt is, so other principals move them between the draws. The
+ * sizes are lowered until each one passes with the share that these sizes would give it.
+ */
+function settleSizes(
+  { file: { fees, reserve } }: DrawnDeal,
+  runs: readonly (Run | undefined)[],
+  resize: (index: number, weights: bigint[]) => Run["size"] | undefined,
+) {
+  const shared = [reserve.target, reserve.initial, reserve.floor, ...fees.flatMap(({ fixed, cap }) => [fixed, cap])];
+  let sizes = runs.map((run) => run?.size);
+  let isSettled = !shared.some((amount) => Number(amount) > 0);
+  while (!isSettled) {
+    const weights = sizes.map((size) => assetsOf(String(size?.largestDebt ?? 0)));
+    const lowered = sizes.map((size, index) => {
+      const other = size?.largestDebt ? resize(index, weights) : undefined;
+      return other !== undefined && other.largestDebt < size!.largestDebt ? other : size;
+    });
+    isSettled = lowered.every((size, index) => size === sizes[index]);
+    sizes = lowered;
+  }
+  return sizes;
+}
+
+/** The months in which a draw pays. Their cover is summed over as long as a draw's own, whenever a draw is tested. */
+function poolMonths(runs: readonly Run[]) {
+  const months = groupByMonth(runs.flatMap((run) => run.agreed)).map(([month, dates]) => ({
+    month,
+    net: totalOf(dates.map(({ net }) => net)),
+    service: totalOf(dates.map(({ realService }) => realService)),
+    isTested: dates.some(({ realCover }) => realCover !== null),
+  }));
+  return months.map(({ isTested, ...one }) => {
+    const firstMonth = dayOf(later(noonOf(`${one.month}-01`), 1 - runs[0]!.testedMonths)).slice(0, 7);
+    const tested = months.filter(({ month }) => firstMonth <= month && month <= one.month);
+    const cover = totalOf(tested.map(({ net }) => net)) / totalOf(tested.map(({ service }) => service));
+    return { ...one, cover: isTested ? cover : null, testedCount: tested.length };
+  });
+}
+
+function groupByMonth<Dated extends { on: string }>(items: readonly Dated[]): [string, Dated[]][] {
+  return [...Map.groupBy(items, ({ on }) => on.slice(0, 7))].sort(([one], [other]) => one.localeCompare(other));
+}
+
+function findLowest(ratios: readonly (number | null | undefined)[]): number | null {
+  const known = ratios.filter((ratio) => typeof ratio === "number");
+  return known.length === 0 ? null : Math.min(...known);
+}
+
+function computeYield(flows: readonly Flow[]): number | null {
+  const firstAt = Math.min(...flows.map(({ at }) => at));
+  const rate = rateOf(flows.map(({ at, amount }) => ({ years: (at - firstAt) / YEAR_SEC, amount })));
+  // Money that only waits must not show a loss in a float's last digit.
+  return rate && (Math.round(rate * 1e12) / 1e12 || 0);
+}
