@@ -51,6 +51,13 @@ describe("Findings: invest fill, of another order than was agreed", function () 
     expect((await fillBid(133n, meant)).soldShares).to.equal(10);
   });
 
+  it("sells none if he names only a facility, and the order's tranche is of another", async () => {
+    const { soldShares, said } = await fillBid(133n, ` --shares 10 --facility ${w.alice.address}`);
+    expect(soldShares, said).to.equal(0);
+    expect(said).to.contain("which is not what you have named");
+    expect((await fillBid(133n, ` --shares 10 --facility ${deal.address}`)).soldShares).to.equal(10);
+  });
+
   it("holds: sells at 1.33 without a flag, as a seller's released script does", async () => {
     expect((await fillBid(133n, " --shares 10")).soldShares).to.equal(10);
   });
