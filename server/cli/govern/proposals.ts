@@ -26,7 +26,9 @@ export interface SearchFlags {
 }
 
 export async function listProposals(governance: Governance, { fromBlock, all }: SearchFlags): Promise<object> {
-  const found = (await proposalsOf(governance, fromBlock)).filter((one) => all === true || isOpen(one));
+  // Each listed proposal can be executed by its id, and the checks of a bond cannot.
+  const isListed = (one: Proposal) => isOpen(one) && !isBondCheck(governance.deployment.addresses, one);
+  const found = (await proposalsOf(governance, fromBlock)).filter((one) => all === true || isListed(one));
   return { now: timeText(governance.nowAt), proposals: await inTurn(found, (one) => describe(governance, one)) };
 }
 

@@ -43,6 +43,10 @@ for (const isOlder of [false, true])
       const { calls = [], ...printed } = JSON.parse(out) as Partial<Printed> & Omit<Printed, "calls">;
       return { ...printed, calls, said, done: calls.map((one) => `${one.action} ${one.function}`).join(", ") };
     };
+    const listOpen = async () =>
+      ((await govern("list --all")).proposals as { status: string }[]).filter(({ status }) =>
+        ["waiting", "ready"].includes(status),
+      );
     const delay = (role: keyof typeof ROLES, key: Wallet, sec: number) =>
       send(as(world.cast.admin).authority.grantRole(ROLES[role].roleId, key, sec));
 
@@ -103,9 +107,11 @@ for (const isOlder of [false, true])
         expect((await run(world.cast.admin, `execute ${calls[1]!.id}`)).said).to.contain(
           "only checks an oracle's bond",
         );
+        const listed = (await govern("list")).proposals as { id: string }[];
+        expect([listed.map((one) => one.id), (await listOpen()).length]).to.deep.equal([[calls[0]!.id], 4]);
         await govern(`execute ${calls[0]!.id} --as ${world.cast.admin.address} --safe-file safe.json`);
         expect((await govern("send safe.json")).done).to.equal(CHECKED.replaceAll("call", "execute"));
-        expect([await isAppointed(), (await govern("list")).proposals]).to.deep.equal([true, []]);
+        expect([await isAppointed(), await listOpen()]).to.deep.equal([true, []]);
       });
 
       if (isOlder) return;
@@ -113,11 +119,11 @@ for (const isOlder of [false, true])
       it("cancels the checks with their appointment, or when the oracle has no bond to check", async () => {
         await delay("ADMIN", world.cast.admin, 5 * DAY_SEC);
         await govern(`cancel ${(await govern(`propose ${appointment()}`)).calls[0]!.id}`);
-        expect((await govern("list")).proposals).to.deep.equal([]);
+        expect(await listOpen()).to.deep.equal([]);
         const { calls } = await govern(`propose ${appointment()}`);
         await pass(5 * DAY_SEC);
         expect((await govern(`execute ${calls.map((one) => one.id).join(" ")}`)).said).to.contain("lacks its bond");
-        expect([await isAppointed(), (await govern("list")).proposals]).to.deep.equal([true, []]);
+        expect([await isAppointed(), await listOpen()]).to.deep.equal([true, []]);
       });
 
       it("executes a proposal that another program made without checks, and says so", async () => {
