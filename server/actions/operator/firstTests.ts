@@ -78,9 +78,24 @@ async function testFacility(context: ActionContext, address: string, unit: Unit)
   const { minCoverageBps, maxLtvBps } = await contracts.facility(address).covenants();
   const terms = { address, countries: lender.countries, minCoverageBps };
   const found = await Promise.all([
-    testLots(context, lotIds, terms, unit),
-    testWeeks(contracts, lotIds, minCoverageBps),
+    testPlaceAndReports(context, lotIds, terms, unit),
     testValue(contracts, lender, lotIds, maxLtvBps, unit),
+  ]);
+  return found.flat();
+}
+
+type LotTerms = Pick<Lender, "address" | "countries"> & { readonly minCoverageBps: bigint };
+
+/** The covenants on countries and reporting that these lots would break in a facility. They need not be pledged yet. */
+export async function testPlaceAndReports(
+  context: ActionContext,
+  lotIds: readonly bigint[],
+  terms: LotTerms,
+  unit: Unit,
+): Promise<Text[]> {
+  const found = await Promise.all([
+    testLots(context, lotIds, terms, unit),
+    testWeeks(context.contracts, lotIds, terms.minCoverageBps),
   ]);
   return found.flat();
 }
@@ -95,17 +110,17 @@ async function readMeters({ telemetry }: Contracts, epoch: bigint) {
 async function testLots(
   context: ActionContext,
   lotIds: readonly bigint[],
-  terms: Pick<Lender, "address" | "countries"> & { readonly minCoverageBps: bigint },
+  terms: LotTerms,
   unit: Unit,
 ): Promise<Text[]> {
   const { contracts } = context;
   const { registry, telemetry } = contracts;
   const [lastEpoch, nowAt] = await Promise.all([telemetry.lastEpoch(), chainTimeAt(context)]);
-  const meters = await readMeters(contracts, lastEpoch);
+  const isTested = terms.minCoverageBps > 0n;
+  const meters = isTested ? await readMeters(contracts, lastEpoch) : undefined;
   const expectedAt = (max(lastEpoch + 1n, nowAt / EPOCH_SEC) + 1n) * EPOCH_SEC;
   const testLot = async (lotId: bigint): Promise<Text[]> => {
-    const obstacles = await siteObstacles(contracts, lotId, meters.get(lotId) ?? null, terms);
-    const isTested = terms.minCoverageBps > 0n;
+    const obstacles = await siteObstacles(contracts, lotId, meters?.get(lotId) ?? null, terms);
     const hasRoom = obstacles.every(({ noRoom }) => noRoom === undefined);
     const isAwaited = isTested && hasRoom && (await awaitsFirstReport(contracts, terms.address, lotId));
     const warnings = obstacles

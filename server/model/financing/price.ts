@@ -146,7 +146,11 @@ export async function fundedFacility(
     settings,
     datesAt,
     nowAt,
-  }: FacilityRecord & { advance: Pick<Advance, "facility" | "state">; nowAt: bigint },
+  }: Pick<FacilityRecord, "datesAt"> & {
+    settings: SettingsJson;
+    advance: Pick<Advance, "facility" | "state">;
+    nowAt: bigint;
+  },
 ) {
   const onChain = contracts.facility(advance.facility);
   const isRaising = advance.state === "Raising";

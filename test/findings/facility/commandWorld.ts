@@ -39,8 +39,8 @@ export function lotOf(gpus: number, perDollar = 1) {
   return { ...lot, name: `${gpus} GPUs`, gpus, cost: (39_062.5 * gpus * perDollar).toFixed(2), lease };
 }
 
-export async function commandWorld() {
-  const w = await twoDealsWorld();
+export async function commandWorld(...given: Parameters<typeof twoDealsWorld>) {
+  const w = await twoDealsWorld(...given);
   const { ethers, time, admin, operator, lessee, alice, bob, stranger, addresses, registry, leases, bonds } = w;
   type Party = typeof admin;
   const parties = [admin, operator, lessee, alice, bob, stranger];
@@ -140,22 +140,20 @@ export async function commandWorld() {
     return lotIds;
   };
 
-  /** Creates the facility of a deal file. Alice takes all senior tranches, and Bob a purchase's equity. */
-  const raise = async (file: object, lotIds: bigint[], sponsor = operator.address) => {
+  /** Creates the facility of a deal file. */
+  const create = async (file: object, lotIds: bigint[], sponsor = operator.address, borrower = operator.address) => {
     const deal = parseDeal("deal", file).content;
-    const coin = coinOf(file);
-    const { fundedAt } = calendarOf(deal);
     await setYen(150);
     const { facility: place } = await buildFacility(await directBuilder(admin), {
       deal,
-      terms: facilityTermsOf(deal, defaultPayeesOf(deal, admin.address, operator.address)),
+      terms: facilityTermsOf(deal, defaultPayeesOf(deal, admin.address, borrower)),
       addresses,
-      asset: coin.target as string,
+      asset: coinOf(file).target as string,
       facilityNumber: deployment.facilities.length + 1,
       listings: await Promise.all(lotIds.map(async (lotId) => ({ lotId, leaseId: await leases.leaseOf(lotId) }))),
-      raiseUntilAt: fundedAt,
+      raiseUntilAt: calendarOf(deal).fundedAt,
       sponsor,
-      borrower: operator.address,
+      borrower,
       nowAt: await time.latest(),
       newModels: [],
       modelsWithoutFeed: [],
@@ -164,6 +162,15 @@ export async function commandWorld() {
       created: async () => (await w.factory.queryFilter(w.factory.filters.FacilityCreated())).at(-1)!.args,
     });
     deployment.facilities.push(place);
+    return place;
+  };
+
+  /** Creates and fills a facility. Alice takes all senior tranches, and Bob a purchase's equity. */
+  const raise = async (file: object, lotIds: bigint[], sponsor = operator.address) => {
+    const deal = parseDeal("deal", file).content;
+    const coin = coinOf(file);
+    const { fundedAt } = calendarOf(deal);
+    const place = await create(file, lotIds, sponsor);
     const facility = await ethers.getContractAt("Facility", place.address);
     const tokens = await Promise.all(place.classTokens.map((token) => ethers.getContractAt("ClassToken", token)));
     for (const i of tokens.keys()) {
@@ -230,17 +237,37 @@ export async function commandWorld() {
   const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
   /** Empties what the commands have seen. */
   const forget = () => rmSync(join(folder, ".rackbond", "seen"), { recursive: true, force: true });
-  return { ...w, yen, setYen, cut, run, done, save, write, forget, newSafe, addLots, raise, turnAt, months, stop };
+  return {
+    ...w,
+    yen,
+    setYen,
+    cut,
+    run,
+    done,
+    save,
+    write,
+    forget,
+    newSafe,
+    addLots,
+    create,
+    raise,
+    turnAt,
+    months,
+    stop,
+  };
 }
 
 export type CommandWorld = Awaited<ReturnType<typeof commandWorld>>;
 
 /** One world for a group of tests, each of which starts from the result of `prepare`. */
-export function withWorld(prepare: (w: CommandWorld) => Promise<unknown>): void {
+export function withWorld(
+  prepare: (w: CommandWorld) => Promise<unknown>,
+  ...given: Parameters<typeof commandWorld>
+): void {
   let w: CommandWorld;
   let back: () => Promise<void>;
   before(async () => {
-    w = await commandWorld();
+    w = await commandWorld(...given);
     await prepare(w);
     back = await w.keep();
   });

@@ -1,0 +1,88 @@
+import { testPlaceAndReports } from "../actions/operator/firstTests.ts";
+import { namedUnitOf } from "../actions/operator/amounts.ts";
+import { lotsOf } from "../actions/pledged.ts";
+import { projectSuccessor, readClosingCash, type Move } from "../model/financing/successor.ts";
+import { isOlder } from "../older/marks.ts";
+import { countryText } from "../protocol/bytes.ts";
+import { ltvBpsOf } from "../protocol/cover.ts";
+import { ownershipOf } from "../protocol/financing/ownershipOf.ts";
+import { BPS } from "../protocol/units.ts";
+import { coverLimitText, coverText, percentExactText, percentUpText } from "../wording/ratios.ts";
+import { dateText } from "./reasons.ts";
+import { timeOf, type Holder } from "./steps.ts";
+
+// What the signers of a move should read first. It stops nothing, and neither does a failure to find it out.
+
+const BREACH = "Warning: the successor would break a covenant.";
+
+/** Says who gets the old facility's cash, and which covenants the successor would break. */
+export async function previewMove(holder: Holder, from: string, to: string, drawAssets?: bigint): Promise<string[]> {
+  const [movedIds, ownIds] = await Promise.all([lotsOf(holder, from), lotsOf(holder, to)]);
+  const move = { from, to, movedIds, ownIds, drawAssets };
+  const warn = (subject: string, test: typeof testRatios) =>
+    test(holder, move).catch(() => [
+      `Warning: the successor's covenants on ${subject} could not be checked. Check them yourself.`,
+    ]);
+  // A facility from before 0.3.0 tests its covenants by other rules.
+  const isChecked = !(await isOlder("facility", holder.contracts.facility(to)));
+  return [
+    await describeCash(holder, from),
+    ...(isChecked ? await warn("countries and reporting", testLots) : []),
+    ...(isChecked ? await warn("loan to value and debt service cover", testRatios) : []),
+  ];
+}
+
+/** Says what the close of a facility pays its equity. */
+export async function describeCash(holder: Holder, address: string): Promise<string> {
+  const amount = (assets: bigint) => holder.amount(assets, address);
+  try {
+    const cash = await readClosingCash(holder.contracts, address);
+    const parts = `reserve ${amount(cash.reserveAssets)}, trapped cash ${amount(cash.trappedAssets)}, other cash ${amount(cash.otherAssets)}, less fees of ${amount(cash.feeAssets)}`;
+    const whom = await describeEquity(holder, address, cash.equityAssets);
+    return `The close of ${address} pays ${amount(cash.equityAssets)} of its cash to ${whom}: ${parts}. Rent or a payment date before the close changes that.`;
+  } catch {
+    return `The close of ${address} pays its reserve and trapped cash to its equity. The amount could not be read.`;
+  }
+}
+
+async function describeEquity({ contracts, amount }: Holder, address: string, assets: bigint): Promise<string> {
+  const facility = contracts.facility(address);
+  const { borrower } = await ownershipOf(facility);
+  if (borrower === null) return "the holders of its equity";
+  const equity = contracts.classToken(await facility.classToken((await facility.classCount()) - 1n));
+  const [shares, allShares] = await Promise.all([equity.balanceOf(borrower), equity.totalSupply()]);
+  if (shares === allShares) return `the borrower ${borrower}`;
+  return `the holders of its equity (${amount((assets * shares) / allShares, address)} of it to the borrower ${borrower})`;
+}
+
+async function testLots(holder: Holder, { to, movedIds, ownIds }: Move): Promise<string[]> {
+  const successor = holder.contracts.facility(to);
+  const [{ countries, minCoverageBps }, asset] = await Promise.all([successor.covenants(), successor.asset()]);
+  const terms = { address: to, countries: [...countries].map(countryText), minCoverageBps };
+  const unit = await namedUnitOf(holder, asset);
+  return (await testPlaceAndReports(holder, [...movedIds, ...ownIds], terms, unit)).map(({ en }) => `${BREACH} ${en}`);
+}
+
+async function testRatios(holder: Holder, move: Move): Promise<string[]> {
+  const [{ maxLtvBps, trapDscrBps }, { owedAssets, valueAssets, cover, isRentFixed, lackingAssets }] =
+    await Promise.all([
+      holder.contracts.facility(move.to).covenants(),
+      projectSuccessor(holder.contracts, move, await timeOf(holder)),
+    ]);
+  const warnings: string[] = [];
+  if (lackingAssets > 0n)
+    warnings.push(
+      `Warning: the successor raises ${holder.amount(lackingAssets, move.to, "up")} too little for the price, a margin for interest and its whole reserve. The move can then fail, so create a larger one.`,
+    );
+  if (maxLtvBps > 0n && owedAssets * BPS > maxLtvBps * valueAssets) {
+    const ltvBps = ltvBpsOf(owedAssets, valueAssets);
+    warnings.push(
+      `${BREACH} Its collateral would count for about ${holder.amount(valueAssets, move.to)}${ltvBps === null ? "" : `, a loan to value of ${percentUpText(ltvBps)}`}, and it traps cash above ${percentExactText(maxLtvBps)}.`,
+    );
+  }
+  if (cover !== undefined && cover.dscrBps < trapDscrBps)
+    warnings.push(
+      `${BREACH} With all fixed rent paid, its first test of debt service cover, on ${dateText(cover.dueAt)}, would find ${coverText(cover.dscrBps)}, and it traps cash below ${coverLimitText(trapDscrBps)}.${isRentFixed ? "" : " Income by the hour is not known yet, and can raise that."}`,
+    );
+  return warnings;
+}
