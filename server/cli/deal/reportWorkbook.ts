@@ -1,4 +1,4 @@
-import { openWorkbook, type Cell, type NumberCell } from "../../api/tables/workbook.ts";
+import type { Cell, NumberCell } from "../../api/tables/workbook.ts";
 import type { Deal } from "../../model/dealFile.ts";
 import { conclusionTable, premiseOf } from "../../model/risk/conclusion.ts";
 import { className } from "../../model/risk/figureWords.ts";
@@ -17,7 +17,7 @@ import {
 import { assumptionRows, detailRows, subjectRows, termRows } from "../../model/risk/termWords.ts";
 import { cellAt, formula, type Formula } from "../../protocol/files/formula.ts";
 import { calculatorPage } from "./calculatorPage.ts";
-import { day, figure, MONEY, PERCENT, TIMES, type Page } from "./sheetCells.ts";
+import { day, figure, MONEY, PERCENT, TIMES, writePages, type Page } from "./sheetCells.ts";
 
 // The credit report as a workbook. What the waterfall pays are numbers, and what follows from them are formulas.
 
@@ -65,14 +65,7 @@ export function reportWorkbook(
     ...(shown.isOnPayingMonths ? [gridPage("Grid without the gap", "On the months that pay", shown)] : []),
     calculatorPage(deal.content, report, file),
   ];
-  const workbook = openWorkbook(
-    pages.map(({ name, titles, widths }) => ({
-      name,
-      columns: titles.map((title, place) => ({ title, width: widths[place] ?? Math.max(16, title.length + 4) })),
-    })),
-  );
-  for (const [index, { rows }] of pages.entries()) for (const row of rows) workbook.add(index, row);
-  return workbook.end();
+  return writePages(pages);
 }
 
 function assumptionPage(

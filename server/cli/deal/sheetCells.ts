@@ -1,4 +1,4 @@
-import type { Cell } from "../../api/tables/workbook.ts";
+import { openWorkbook, type Cell } from "../../api/tables/workbook.ts";
 import type { Formula } from "../../protocol/files/formula.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
 
@@ -24,4 +24,15 @@ export function figure(value: number | null | undefined, format = MONEY, code?: 
 
 export function day(on: string): Cell {
   return figure((Date.parse(on) - Date.parse(DAY_ZERO)) / 1000 / DAY_SEC, "yyyy-mm-dd");
+}
+
+export function writePages(pages: readonly Page[]): Buffer {
+  const workbook = openWorkbook(
+    pages.map(({ name, titles, widths }) => ({
+      name,
+      columns: titles.map((title, place) => ({ title, width: widths[place] ?? Math.max(16, title.length + 4) })),
+    })),
+  );
+  for (const [index, { rows }] of pages.entries()) for (const row of rows) workbook.add(index, row);
+  return workbook.end();
 }

@@ -56,7 +56,7 @@ export function conclusionTable(deal: Deal, report: CreditReport, mark: Mark): B
   };
 }
 
-function policyRow({ policy, worstDefault: { sale } }: CreditReport): string[] {
+export function policyRow({ policy, worstDefault: { sale } }: CreditReport): string[] {
   const { targetCover, targetAdvance, salePrice, saleMonths, own } = policy;
   const mark = (name: Policy["own"][number]) => (own.length === 0 || own.includes(name) ? "" : " (assumed)");
   const wait = sale === null ? "in an auction" : `${counted(sale.months, "month")} after a default`;
@@ -123,6 +123,14 @@ function countedTexts(deal: Deal): string[] {
   );
 }
 
+export const MISSING_COSTS = "Operating costs are missing, so all figures are too good unless somebody else pays them.";
+
+export function lacksCosts(deal: Deal): boolean {
+  return (
+    !areCostsInFees(deal) && deal.leases.some(({ lot, tripleNet }) => !tripleNet && !deal.lots[lot]!.operatingCosts)
+  );
+}
+
 function coverRow(deal: Deal, report: CreditReport, mark: Mark): string[] {
   const { lowestRealCover: real, lowestRentCover: covenant } = leadOf(report);
   const { cover: scheduled, gaplessCover } = report.sensitivity;
@@ -131,11 +139,10 @@ function coverRow(deal: Deal, report: CreditReport, mark: Mark): string[] {
   const isScaled = report.classes.some(
     ({ opening, scheduledBalance = opening.balance }) => Math.round(opening.balance - scheduledBalance) !== 0,
   );
-  const isUnknown =
-    !areCostsInFees(deal) && deal.leases.some(({ lot, tripleNet }) => !tripleNet && !deal.lots[lot]!.operatingCosts);
+  const isUnknown = lacksCosts(deal);
   const paying = gap?.sensitivity.cover?.ratio ?? gaplessCover;
   const sentences = [
-    isUnknown && "Operating costs are missing, so all figures are too good unless somebody else pays them.",
+    isUnknown && MISSING_COSTS,
     scheduled
       ? `On ${scheduled.on}, ${isScaled ? "with the scaled instalments" : "on the agreed schedule"}.`
       : "The debt is repaid before the first test.",

@@ -4,6 +4,9 @@ import type { Start } from "./start.ts";
 
 // The figures of a finished path, as definitions.ts words them.
 
+/** The states of a facility in trouble, the worst first. */
+export const STATES = ["Enforcement", "EarlyAmortisation", "CashTrap"] as const;
+
 /** The loss of a class as a part of what it paid in. */
 export function lossOf(path: Run, classIndex: number): number {
   const { terms, raisedAssets, principalPaidAssets } = path.facility.classes[classIndex]!;
@@ -64,4 +67,8 @@ export function coverageOf(path: Run, classIndex: number): number {
 
 export function hasHappened({ happenings }: Run, kind: Happening["kind"]): boolean {
   return happenings.some((one) => one.kind === kind);
+}
+
+export function findWorstState(path: Run) {
+  return STATES.find((state) => hasHappened(path, state)) ?? "Performing";
 }

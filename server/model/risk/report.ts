@@ -16,7 +16,7 @@ import { economyOf } from "./economy.ts";
 import { dayText } from "./figureWords.ts";
 import { gapOf } from "./gap.ts";
 import { totalOf } from "./lettings.ts";
-import { averageLifeOf, hasHappened, lossOf, salesOf, yieldOf } from "./measures.ts";
+import { averageLifeOf, findWorstState, hasHappened, lossOf, salesOf, STATES, yieldOf } from "./measures.ts";
 import { cashFlowOf, operatorOf } from "./operating.ts";
 import { runPath } from "./path.ts";
 import { policyOf } from "./policy.ts";
@@ -33,7 +33,6 @@ import { defaultsOf } from "./worstDefault.ts";
 export const REPORT_PATHS = 2_000;
 export const MAX_REPORT_PATHS = 100_000;
 
-const STATES = ["Enforcement", "EarlyAmortisation", "CashTrap"] as const;
 const PERCENTS = Array.from({ length: 101 }, (_, percent) => percent / 100);
 
 interface ReportOptions {
@@ -256,7 +255,7 @@ function scenarioOf(start: Start, { name, title, premise, course }: Stress, unit
     name,
     title,
     story: storyOf(start.deal, premise, path, dates, unit),
-    worstState: STATES.find((state) => hasHappened(path, state)) ?? "Performing",
+    worstState: findWorstState(path),
     lowestCover: ranked("cover", 1),
     highestLoanToValue: ranked("loanToValue", -1, [
       { ratio: collateralOf(start).loanToValue, on: dayText(start.fundedAt) },
