@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { inCurrency } from "../../web/pages/sponsor/currencySwitch.ts";
 import { firstTyped, readText, textOf, typedOf } from "../../web/pages/sponsor/dealText.ts";
+import { OWN_TERMS } from "../drawnDeals.ts";
 
 const FIRST = firstTyped("2027-02-01");
 
@@ -10,6 +11,12 @@ describe("portal: the form of a deal", () => {
     expect(yen).to.include({ cost: "1,500,000,000", rentPerGpuHour: "360", principal: "975,000,000", calendar: "JP" });
     for (const typed of [FIRST, yen, euro]) expect(readText(textOf(typed))).to.deep.include({ faults: [], notes: [] });
     expect(inCurrency(euro, "USD")).to.deep.equal(FIRST);
+  });
+
+  it("refuses a file with draws, and says how to get the file of one", () => {
+    const { deal, faults } = readText(JSON.stringify(OWN_TERMS));
+    expect([deal, typedOf(JSON.stringify(OWN_TERMS))]).to.deep.equal([undefined, undefined]);
+    expect(faults.join("\n")).to.match(/^\/draws is .*rackbond deal FILE --draw N.*$/);
   });
 
   it("converts by the typed rate, and empties what it cannot read", () => {

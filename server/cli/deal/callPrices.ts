@@ -11,6 +11,7 @@ import { proposeCallPrices } from "../../model/call/callPrices.ts";
 import { explainUselessTable, summariseCallPrices } from "../../model/call/dealTable.ts";
 import { yieldToWorstOf } from "../../model/call/dealWorst.ts";
 import { planTableEdits } from "../../model/deal/callPricesField.ts";
+import { hasDraws } from "../../model/deal/draws.ts";
 import { applying } from "../../model/deal/figureTexts.ts";
 import { parseWithRepeats } from "../../model/deal/repeats.ts";
 import { checkDeal, parseDeal, type Deal } from "../../model/dealFile.ts";
@@ -23,6 +24,11 @@ const QUOTE = 0x22;
 /** `rackbond deal --call-prices`: writes the proposed table into a deal file, in place of any that it has. */
 export function writeCallPrices(file: string, isJson: boolean): void {
   const { bytes, json } = readDeal(file);
+  if (hasDraws(json))
+    throw new Failure(
+      "Config_CallPrices",
+      `${file} has draws, and each draw needs a table of its own; print its file with --draw N, and write the table into that`,
+    );
   // A table with a fault must not keep the file from getting a sound one.
   const isSound = checkDeal(json).length === 0;
   const before = parse(file, isSound ? json : jsonOf(withTable(bytes, [0]), parseWithRepeats));

@@ -7,6 +7,8 @@ import { unreadableText } from "../../base/unreadable.ts";
 import { checkCallPrices } from "../../model/call/dealTable.ts";
 import { staleWarningsOf } from "../../model/deal/assumptions.ts";
 import { dayOf } from "../../model/deal/dates.ts";
+import { hasDraws } from "../../model/deal/draws.ts";
+import { mergeTexts, reviewDraws } from "../../model/deal/drawsReview.ts";
 import { DEAL_SCHEMA } from "../../model/deal/fields.ts";
 import { describeKnownIssues, findKnownIssues } from "../../model/deal/knownIssues.ts";
 import { reviewOf } from "../../model/deal/review.ts";
@@ -89,17 +91,21 @@ function read(file: string): unknown {
 
 function check(file: string, isJson: boolean): void {
   const json = read(file);
-  const { faults, deal, summary, notes, yieldToWorst, issueNotes = {} } = reviewOf(json);
+  const drawn = hasDraws(json) ? reviewDraws(json) : undefined;
+  const { faults, deal, summary, notes, yieldToWorst, issueNotes = {} } = drawn ?? reviewOf(json);
+  const deals = drawn?.deals ?? (deal ? [deal] : []);
   // So many lots are also a fault of the file. But a facility that lists none could still be given them all.
   const { lots } = Object(json) as { lots?: unknown };
   if (Array.isArray(lots))
     for (const { en } of facilitySizeWarnings(lots.length)) process.stderr.write(`Warning: ${en}\n`);
-  for (const text of deal ? staleWarningsOf(deal, dayOf(Date.now() / 1000)) : [])
-    process.stderr.write(`Warning: ${text}\n`);
-  for (const { en } of deal ? checkCallPrices(deal) : []) process.stderr.write(`Warning: ${en}\n`);
+  const warnings = deals.map((one) => [
+    ...staleWarningsOf(one, dayOf(Date.now() / 1000)),
+    ...checkCallPrices(one).map(({ en }) => en),
+  ]);
+  for (const text of mergeTexts(warnings)) process.stderr.write(`Warning: ${text}\n`);
   const isSound = faults.length === 0;
-  const otherNotes = notes.filter((note) => !Object.values(issueNotes).includes(note));
-  const knownIssues = deal ? findKnownIssues(deal) : [];
+  const otherNotes = notes.filter((note) => !Object.values(issueNotes).some((own) => own && own.includes(note)));
+  const knownIssues = [...new Set(deals.flatMap(findKnownIssues))].sort((one, other) => one - other);
   const lines = isSound
     ? [
         ...summary,
@@ -113,7 +119,7 @@ function check(file: string, isJson: boolean): void {
       ];
   process.stdout.write(
     isJson
-      ? `${jsonText({ faults, ...(isSound && { notes, yieldToWorst, deal, knownIssues }) })}\n`
+      ? `${jsonText({ faults, ...(isSound && { notes, yieldToWorst, deal, deals: drawn?.deals, knownIssues }) })}\n`
       : plainLines(lines),
   );
   if (!isSound) process.exitCode = 1;

@@ -134,7 +134,8 @@ function listTargets({ classes }: Written): bigint[] {
   return classes.map(({ target }) => assetsOf(target));
 }
 
-function listWeights({ draws, lots }: Written): bigint[] {
+/** What the debt is divided by: the deliveries' principals, or else their costs. */
+export function listWeights({ draws, lots }: Written): bigint[] {
   return draws!.deliveries.map((one) =>
     one.principal === undefined ? sum(one.lots.map((lot) => assetsOf(lots[lot]!.cost))) : assetsOf(one.principal),
   );

@@ -1,6 +1,7 @@
+import { sum } from "../../protocol/bigints.ts";
 import { DAY_SEC, YEAR_SEC } from "../../protocol/seconds.ts";
 import { dayOf, later, noonOf } from "../deal/dates.ts";
-import { delay, listFaults, listPrincipals, splitDelivery, type DrawnDeal } from "../deal/draws.ts";
+import { delay, listFaults, listPrincipals, listWeights, splitDelivery, type DrawnDeal } from "../deal/draws.ts";
 import { resolveDeal } from "../deal/resolve.ts";
 import type { DealPolicy } from "../deal/types.ts";
 import { assetsOf, decimalOf } from "../dealFigures.ts";
@@ -10,6 +11,8 @@ import { agreedDatesOf, caseOf } from "./cases.ts";
 import { leadCourse } from "./course.ts";
 import { economyOf } from "./economy.ts";
 import { totalOf } from "./lettings.ts";
+import { findWorstState } from "./measures.ts";
+import type { CreditReport } from "./reportData.ts";
 import { lowestTestOf } from "./sensitivity.ts";
 import { sizerOf } from "./sizing.ts";
 import { defaultsOf } from "./worstDefault.ts";
@@ -21,6 +24,8 @@ export type DrawsReport = ReturnType<typeof reportDraws>;
 export type DrawsCase = DrawsReport["planned"];
 
 type Run = ReturnType<typeof runDraw>;
+/** A delivery that comes after the availability has no run. */
+type Runs = readonly (Run | undefined)[];
 interface Flow {
   readonly at: number;
   readonly amount: number;
@@ -28,48 +33,83 @@ interface Flow {
 
 /** The plan, and the case that every delivery is late. That case is null if it has faults. */
 export function reportDraws(drawn: DrawnDeal, policy: DealPolicy = {}) {
-  const { lateMonths } = drawn.draws;
+  const { lateMonths, availableUntil, deliveries } = drawn.draws;
   const lateFaults = listFaults(drawn, lateMonths);
-  const late = lateFaults.length === 0 ? runDeliveries(drawn, policy, lateMonths) : null;
-  return { planned: runDeliveries(drawn, policy, 0), late, lateMonths, lateFaults };
+  const runAll = (months: number) =>
+    deliveries.map((one, index) =>
+      delay(one, months).on > availableUntil
+        ? undefined
+        : runDraw(openDraw(splitDelivery(drawn, index, months), policy)!),
+    );
+  const plan = runAll(0);
+  const late = lateFaults.length === 0 ? sumDraws(drawn, policy, lateMonths, runAll(lateMonths), plan) : null;
+  return { planned: sumDraws(drawn, policy, 0, plan, plan), late, lateMonths, lateFaults };
 }
 
-function runDeliveries(drawn: DrawnDeal, policy: DealPolicy, lateMonths: number) {
+/**
+ * A delay can lower a loss, because a shorter term repays faster or fails sooner. No lender can count on that, so the
+ * `plan`'s loss on the same draws then stands, and `isAsPlanned` says so.
+ */
+function sumDraws(drawn: DrawnDeal, policy: DealPolicy, lateMonths: number, runs: Runs, plan: Runs) {
   const { committedOn, availableUntil, commitmentFeeBps, deliveries } = drawn.draws;
-  const days = deliveries.map((one) => delay(one, lateMonths).on);
-  const open = (index: number, weights?: bigint[]) =>
-    openDraw(splitDelivery(drawn, index, lateMonths, weights), policy);
-  const runs = days.map((on, index) => (on <= availableUntil ? runDraw(open(index)!) : undefined));
-  const sizes = settleSizes(drawn, runs, (index, weights) => open(index, weights)?.size());
+  const sizes = settleSizes(drawn, runs, (index, weights) =>
+    openDraw(splitDelivery(drawn, index, lateMonths, weights), policy)?.size(),
+  );
   const [flows, parked]: [Flow[], Flow[]] = [[], []];
   const rows = listPrincipals(drawn).map((assets, index) => {
-    const [principal, run, on] = [Number(decimalOf(assets)), runs[index], days[index]!];
+    const [principal, run, { on }] = [Number(decimalOf(assets)), runs[index], delay(deliveries[index]!, lateMonths)];
     const [fromAt, untilAt] = [noonOf(committedOn), noonOf(run ? on : availableUntil)];
     const commitmentFee = (principal * commitmentFeeBps * (untilAt - fromAt)) / (10_000 * 360 * DAY_SEC);
     flows.push({ at: untilAt, amount: commitmentFee }, ...(run?.flows ?? []));
     parked.push({ at: fromAt, amount: -principal }, { at: untilAt, amount: principal });
-    return { on, isDrawn: run !== undefined, principal, commitmentFee, ...run?.figures, ...sizes[index] };
+    const { worstLoss } = plan[index]!.figures;
+    const kept = run && run.figures.worstLoss < worstLoss ? { worstLoss, isAsPlanned: true } : undefined;
+    return { on, isDrawn: run !== undefined, principal, commitmentFee, ...run?.figures, ...sizes[index], ...kept };
   });
-  const made = runs.filter((run) => run !== undefined);
-  const months = poolMonths(made);
-  const losses = groupByMonth(made.flatMap((run) => run.losses)).map(([month, own]) => ({
-    month,
-    amount: totalOf(own.map(({ amount }) => amount)),
-  }));
-  const worst = losses.toSorted((one, other) => other.amount - one.amount)[0];
+  const months = poolMonths(runs.filter((run) => run !== undefined));
+  const { losses, worst } = sumLosses(runs);
+  const planned = sumLosses(plan.filter((_, index) => runs[index])).worst;
   return {
     deliveries: rows,
     drawn: totalOf(rows.map((row) => (row.isDrawn ? row.principal : 0))),
     largestDebt: totalOf(rows.map((row) => row.largestDebt ?? 0)),
+    largestDebtByCost: sizeByCost(drawn, runs),
     lowestCover: findLowest(rows.map((row) => row.cover)),
     pooledCover: findLowest(months.map((one) => one.cover)),
     commitmentFee: totalOf(rows.map((row) => row.commitmentFee)),
     yieldOnDrawn: computeYield(flows),
     yieldOnCommitted: computeYield([...flows, ...parked]),
-    worstDefault: worst?.amount ? worst : { month: null, amount: 0 },
+    worstDefault: worst.amount < planned.amount ? { ...planned, isAsPlanned: true } : worst,
     months,
     losses,
   };
+}
+
+/** The expected loss of the whole debt, from the draws' own reports. */
+export function averageExpectedLoss(reports: readonly CreditReport[]): number {
+  const tranches = reports.flatMap(({ classes }) => classes.slice(0, -1));
+  const lost = totalOf(tranches.map(({ opening, expectedLoss }) => opening.stake * expectedLoss));
+  return lost / totalOf(tranches.map(({ opening }) => opening.stake));
+}
+
+/** The loss if all rent stops in a month, on the draws that have been made by its end. */
+function sumLosses(runs: Runs) {
+  const losses = groupByMonth(runs.flatMap((run) => run?.losses ?? [])).map(([month, own]) => ({
+    month,
+    amount: totalOf(own.map(({ amount }) => amount)),
+  }));
+  const none: { month: string | null; amount: number; isAsPlanned?: boolean } = { month: null, amount: 0 };
+  return { losses, worst: losses.reduce<typeof none>((one, other) => (other.amount > one.amount ? other : one), none) };
+}
+
+/** The most that passes in every draw while it is divided by cost, to four digits. Null if the file has principals. */
+function sizeByCost({ file, draws }: DrawnDeal, runs: Runs): number | null {
+  if (draws.deliveries[0]!.principal !== undefined) return null;
+  const costs = listWeights(file);
+  const least = findLowest(
+    runs.map((run, at) => run && Number((BigInt(run.size.largestDebt) * sum(costs)) / costs[at]!)),
+  );
+  return least && least - (least % 10 ** Math.max(0, String(least).length - 4));
 }
 
 /** Undefined if the draw's file has a fault. */
@@ -101,7 +141,8 @@ function runDraw({ start, size, months, testedMonths }: NonNullable<ReturnType<t
     amount: (loss * totalOf(seniors)) / unit,
   }));
   const gain = totalOf(flows.map(({ amount }) => amount));
-  const figures = { months, cover: lowestTestOf(deal, agreed)?.ratio ?? null, worstLoss: debt.loss, gain };
+  const cover = lowestTestOf(deal, agreed)?.ratio ?? null;
+  const figures = { months, cover, worstLoss: debt.loss, worstState: findWorstState(path), gain } as const;
   return { figures, size: size(), flows, agreed, losses, testedMonths };
 }
 
@@ -111,7 +152,7 @@ function runDraw({ start, size, months, testedMonths }: NonNullable<ReturnType<t
  */
 function settleSizes(
   { file: { fees, reserve } }: DrawnDeal,
-  runs: readonly (Run | undefined)[],
+  runs: Runs,
   resize: (index: number, weights: bigint[]) => Run["size"] | undefined,
 ) {
   const shared = [reserve.target, reserve.initial, reserve.floor, ...fees.flatMap(({ fixed, cap }) => [fixed, cap])];
@@ -138,10 +179,10 @@ function poolMonths(runs: readonly Run[]) {
     isTested: dates.some(({ realCover }) => realCover !== null),
   }));
   return months.map(({ isTested, ...one }) => {
-    const firstMonth = dayOf(later(noonOf(`${one.month}-01`), 1 - runs[0]!.testedMonths)).slice(0, 7);
-    const tested = months.filter(({ month }) => firstMonth <= month && month <= one.month);
+    const testedFrom = dayOf(later(noonOf(`${one.month}-01`), 1 - runs[0]!.testedMonths)).slice(0, 7);
+    const tested = months.filter(({ month }) => testedFrom <= month && month <= one.month);
     const cover = totalOf(tested.map(({ net }) => net)) / totalOf(tested.map(({ service }) => service));
-    return { ...one, cover: isTested ? cover : null, testedCount: tested.length };
+    return { ...one, cover: isTested ? cover : null, testedFrom };
   });
 }
 
