@@ -56,7 +56,10 @@ function listDraws(one: DrawsCase, first: number): Cell[][] {
       figure(one.lowestCover, TIMES, formula`MIN(${range(7)})`),
     ],
     ["Cover of all draws together", figure(one.pooledCover, TIMES)],
-    ["Loss in the worst month", figure(one.drawn > 0 ? one.worstDefault.amount : null)],
+    [
+      `Loss in the worst month${one.worstDefault.isAsPlanned ? ", as planned" : ""}`,
+      figure(one.drawn > 0 ? one.worstDefault.amount : null),
+    ],
     ["Yield on drawn money", figure(one.yieldOnDrawn, PERCENT)],
     ["Yield on committed money", figure(one.yieldOnCommitted, PERCENT)],
   ];

@@ -110,7 +110,7 @@ export function listFaults(drawn: DrawnDeal, lateMonths: number): DealFault[] {
   return [...Map.groupBy(found, ({ path }) => path)].map(([path, same]) => {
     const { index, rule } = same[0]!;
     const isCommon = same.filter((one) => one.rule === rule).length === draws.deliveries.length;
-    return { path, value: findValue(json, path), rule: isCommon ? rule : `in draw ${index + 1}, ${rule}` };
+    return { path, value: findValue(json, path), rule: `in ${isCommon ? "every draw" : `draw ${index + 1}`}, ${rule}` };
   });
 }
 

@@ -98,7 +98,7 @@ function describeDeal({ file, draws }: DrawnDeal, planned: DrawsCase, each: Each
     ],
     [
       "Other money",
-      `${isUsed ? "The operator's used hardware" : `Equity of ${money(uses - planned.drawn - prepayment)}`}${prepayment > 0 ? `, and prepayments of ${money(prepayment)}` : ""}`,
+      `${isUsed ? "The operator's part of the hardware, which is valued by its age" : `Equity of ${money(uses - planned.drawn - prepayment)}`}${prepayment > 0 ? `, and prepayments of ${money(prepayment)}` : ""}`,
     ],
     [report.policy.own.length === 0 ? "Assumed policy" : "Lender's policy", policyRow(report)[2]!],
     ...(assumed === "" ? [] : [["Assumed", `The deal's file does not state as facts: ${assumed}`]]),
@@ -135,6 +135,7 @@ function conclude({ planned, late, lateMonths }: DrawsReport, each: EachDraw): B
   const { trapDscrBps } = deal.content.covenants;
   const trap = `Cash is trapped below ${coverLimitText(trapDscrBps, "ascii")}${markOf(deal.stated)(...PLACES.trap)}.`;
   const stops = [planned, late].map((one) => one?.worstDefault.month ?? undefined);
+  const isLess = late !== null && late.drawn < planned.drawn;
   const expectedLoss = averageExpectedLoss(each.map((one) => one.report));
   return {
     title: "Conclusion",
@@ -150,7 +151,7 @@ function conclude({ planned, late, lateMonths }: DrawsReport, each: EachDraw): B
       ifDrawn("Cover of the weakest draw", weakest, trapDscrBps === 0 ? "No covenant tests the cover." : trap),
       ifDrawn("Cover of all draws together", (one) => coverText(one.pooledCover), "No covenant tests this."),
       ifDrawn("Worst state with all rent paid", state),
-      both("Drawn", (one) => size(one.drawn)),
+      both("Drawn", (one) => size(one.drawn), isLess ? "If late, the rest comes after the availability." : ""),
       ifDrawn(
         `Largest debt at ${targetCover}x and ${shareText(targetAdvance)}`,
         (one) => size(one.largestDebt),
@@ -160,7 +161,10 @@ function conclude({ planned, late, lateMonths }: DrawsReport, each: EachDraw): B
       ifDrawn(
         "Loss in the worst month",
         (one) => size(one.worstDefault.amount),
-        applying(stops[0] && `If all rent stops in ${stops[0]}.`, stops[1] && `Late: ${stops[1]}.`).join(" "),
+        applying(
+          stops[0] && `If all rent stops in ${stops[0]}.`,
+          stops[1] && `Late: ${stops[1]}${isLess ? ", on less debt" : ""}.`,
+        ).join(" "),
       ),
       [
         "Expected loss",

@@ -101,7 +101,7 @@ describe("A mistake in a deal with draws is named at its own place", () => {
       { "lots/2/lease/rent": "1m" },
       '/lots/2/lease/rentPerGpuHour is "2.40": in draw 3, cannot stand beside /lots/2/lease/rent',
     ],
-    [{ "classes/0/balloon": "20m" }, '/classes/0/balloon is "20m": must not be above the target'],
+    [{ "classes/0/balloon": "20m" }, '/classes/0/balloon is "20m": in every draw, must not be above the target'],
   ];
   for (const [changes, beginning] of CASES)
     it(beginning, () => {
