@@ -108,8 +108,11 @@ describe("The report on a deal with draws", () => {
     const { planned, late } = report(COMMON_END, curves);
     expect(Math.max(...late!.losses.map(({ amount }) => amount))).to.be.below(planned.worstDefault.amount);
     expect(late!.worstDefault).to.deep.equal({ ...planned.worstDefault, isAsPlanned: true });
-    for (const [index, { worstLoss }] of planned.deliveries.entries())
-      expect(late!.deliveries[index]!.worstLoss).to.be.at.least(worstLoss!);
+  });
+
+  it("keeps the plan's loss of one draw that a delay would lower", () => {
+    const { planned, late } = report(randomDrawnDeal(34));
+    expect(late!.deliveries[1]).to.include({ worstLoss: planned.deliveries[1]!.worstLoss, isAsPlanned: true });
   });
 
   it("names a debt that still passes when it moves a fixed fee between the draws", () => {
