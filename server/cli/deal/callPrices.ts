@@ -27,7 +27,7 @@ export function writeCallPrices(file: string, isJson: boolean): void {
   if (hasDraws(json))
     throw new Failure(
       "Config_CallPrices",
-      `${file} has draws, and each draw needs a table of its own; print its file with --draw N, and write the table into that`,
+      `${file} has draws, and each draw needs a table of its own; write it into the file that --draw N prints`,
     );
   // A table with a fault must not keep the file from getting a sound one.
   const isSound = checkDeal(json).length === 0;

@@ -76,7 +76,7 @@ describe("rackbond deal, on a file with draws", () => {
     const issuesOf = async (name: string) =>
       (JSON.parse((await run(name, "--json")).out) as { knownIssues: number[] }).knownIssues;
     expect(await issuesOf("bought.json")).to.deep.equal(await issuesOf("second.json"));
-    expect((await run("bought.json", "--call-prices")).said).to.contain("print its file with --draw N");
+    expect((await run("bought.json", "--call-prices")).said).to.contain("the file that --draw N prints");
     expect((await run("second.json", "--call-prices")).out).to.match(/Wrote \d+ call prices/);
   });
 
