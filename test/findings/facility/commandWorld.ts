@@ -235,6 +235,7 @@ export async function commandWorld(...given: Parameters<typeof twoDealsWorld>) {
     rmSync(folder, { recursive: true, force: true });
   };
   const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
+  const read = (name: string) => readFileSync(join(folder, name), "utf8");
   /** Empties what the commands have seen. */
   const forget = () => rmSync(join(folder, ".rackbond", "seen"), { recursive: true, force: true });
   return {
@@ -246,6 +247,7 @@ export async function commandWorld(...given: Parameters<typeof twoDealsWorld>) {
     done,
     save,
     write,
+    read,
     forget,
     newSafe,
     addLots,
