@@ -72,7 +72,7 @@ async function testRatios(holder: Holder, move: Move): Promise<string[]> {
   const warnings: string[] = [];
   if (lackingAssets > 0n)
     warnings.push(
-      `Warning: the successor raises ${holder.amount(lackingAssets, move.to, "up")} too little for the price, a margin for interest and its whole reserve. The move can then fail, so create a larger one.`,
+      `Warning: the successor raises ${holder.amount(lackingAssets, move.to, "up")} too little for the price, a margin for interest and its whole reserve. Unless it starts with a smaller reserve, the move can fail; create a larger successor then.`,
     );
   if (maxLtvBps > 0n && owedAssets * BPS > maxLtvBps * valueAssets) {
     const ltvBps = ltvBpsOf(owedAssets, valueAssets);

@@ -187,7 +187,7 @@ describe("An order that is financed as a series of facilities", function () {
       await w.command(w.spv, `operator pledge --lot ${lotId} --facility ${both.address}`);
       const draw = `sponsor draw --lot ${lotId} --amount ${amount}`;
       const { text } = await w.run(w.spv.address, `${draw} --vendor ${w.vendor} --vendor-amount 10000000`);
-      expect(text).to.contain("pays nothing until all its listed lots");
+      expect(text).to.contain("Pay the vendor with the draw on the last one");
       await w.command(w.spv, draw);
       const move = `exit move --from ${first.address} --to ${both.address}`;
       expect((await w.run(w.spv.address, `${move} --dry-run`)).text)
