@@ -33,8 +33,8 @@ export const STATED_RISKS: Record<string, TestName[]> = {
     ["findings/facility/priceOfADraw", "stays a risk: a Safe's saved draw fails"],
   ],
   "docs/guide/sponsor.md#several-deliveries": [
-    ["findings/facility/deliveries", "no contract makes the sponsor pay it"],
-    ["findings/facility/deliveries", "the lender loses on one facility"],
+    ["job/deliveries", "no contract makes the sponsor pay it"],
+    ["job/deliveries", "the lender loses on one facility"],
   ],
   "docs/guide/amending.md": [["findings/facility/amendment", "the borrower gets the trapped cash"]],
   "docs/guide/multisig.md": [["findings/multisig/staleBatches", "Batches that are executed after a fire"]],

@@ -1,10 +1,10 @@
 import { expect } from "chai";
 
-import { levelPayment } from "../../../server/model/schedule.ts";
-import type { DrawsReport } from "../../../server/model/risk/drawsReport.ts";
-import { accepted } from "../../contracts/dealFileWorld.ts";
-import { changed } from "../../drawnDeals.ts";
-import { deliveriesWorld, ORDER, type DeliveriesWorld } from "./deliveriesWorld.ts";
+import { levelPayment } from "../../server/model/schedule.ts";
+import type { DrawsReport } from "../../server/model/risk/drawsReport.ts";
+import { accepted } from "../contracts/dealFileWorld.ts";
+import { changed } from "../drawnDeals.ts";
+import { deliveriesWorld, ORDER, type DeliveriesWorld } from "../findings/facility/deliveriesWorld.ts";
 
 // Three deliveries of 10,000,000, each with a facility of its own. The investors' money waits in a Safe.
 
