@@ -44,7 +44,8 @@ export function createClient(url: string, options: { fetch?: typeof fetch } = {}
 
 /** The description of all routes. No request is made, so their sources need no chain and no database. */
 async function apiDescription(): Promise<Description> {
-  const unasked: unknown = new Proxy(() => unasked, { get: () => unasked });
+  // With a `then`, it would pass for a promise that never settles, and closing the app would wait for ever.
+  const unasked: unknown = new Proxy(() => unasked, { get: (_, name) => (name === "then" ? undefined : unasked) });
   const app = await buildApp({ config: loadConfig({}, { logLevel: "silent" }), sources: unasked as never });
   try {
     return app.swagger() as unknown as Description;
