@@ -8,18 +8,28 @@ import { bodyOf, cut, type Message } from "./notice.ts";
 export const SERVICES = ["webhook", "slack", "discord", "googleChat", "mattermost", "teams", "pagerDuty"] as const;
 export type Service = (typeof SERVICES)[number];
 
+/** Discord takes Slack's body at an address of its own, but only with its own limit of length. */
+export type Format = Service | "slackOnDiscord";
+
 /** The addresses by which a service is known. Paths count too, because of self-hosted servers and relays. */
-const ADDRESSES: readonly [Service, RegExp][] = [
-  ["slack", /^hooks\.slack(-gov)?\.com\/services\/|\/services\/T[A-Z0-9]+\/B[A-Z0-9]+\/\w+$/],
-  ["discord", /\/api(\/v\d+)?\/webhooks\/\d+\/[\w-]+$/],
-  ["googleChat", /\/v1\/spaces\/[\w-]+\/messages$/],
+const ADDRESSES: readonly [Format, RegExp][] = [
+  ["slack", /^hooks\.slack(-gov)?\.com\//],
+  ["slack", /\/services\/[TE][A-Z0-9]+\/B[A-Z0-9]+\/\w+$/],
+  ["slack", /\/(triggers|workflows)\/[TE][A-Z0-9]+(\/A[A-Z0-9]+)?\/\d+\/\w+$/],
+  ["discord", /\/api(\/v\d+)?\/webhooks\/\d+\/[\w-]+$/i],
+  ["slackOnDiscord", /\/api(\/v\d+)?\/webhooks\/\d+\/[\w-]+\/slack$/i],
+  ["googleChat", /\/v1\/spaces\/[\w-]+\/messages$/i],
   ["mattermost", /\/hooks\/[a-z0-9]{26}$/],
-  ["teams", /^[^/]+\.webhook\.office\.com\/|\/workflows\/\w+\/triggers\/manual\/paths\/invoke$/],
-  ["pagerDuty", /\/v2\/enqueue$/],
+  ["teams", /^[^/]+\.webhook\.office(365)?\.(com|us)\/|^outlook\.office(365)?\.(com|us)\/webhook/i],
+  ["teams", /\/webhook(b2)?\/[^/]+\/IncomingWebhook\//i],
+  ["teams", /\/workflows\/[\w-]+\/triggers\/manual\/paths\/invoke$/i],
+  ["pagerDuty", /\/v2\/enqueue$/i],
 ];
 
-export function serviceAt({ hostname, pathname }: URL): Service {
-  return ADDRESSES.find(([, address]) => address.test(hostname + pathname))?.[0] ?? "webhook";
+/** The port, the query, a dot after the host, and slashes that are doubled or end the path make no difference. */
+export function serviceAt({ hostname, pathname }: URL): Format {
+  const place = [hostname.replace(/\.$/, ""), ...pathname.split("/").filter((part) => part !== "")].join("/");
+  return ADDRESSES.find(([, address]) => address.test(place))?.[0] ?? "webhook";
 }
 
 /** A space without width ends a mention and a link's label in every chat, and is not seen. */
@@ -29,7 +39,7 @@ const withoutMarkdown = (text: string) => text.replace(/[\\`*_~|[\]]/g, "\\$&");
 const forSlack = (text: string) => withEntities(inert(text));
 
 /** The body of a request. The limits are in bytes, so they hold however a service counts characters. */
-export function bodyFor(service: Service, message: Message, routingKey: string | undefined): object {
+export function bodyFor(service: Format, message: Message, routingKey: string | undefined): object {
   switch (service) {
     case "webhook":
       return {
@@ -41,6 +51,8 @@ export function bodyFor(service: Service, message: Message, routingKey: string |
       };
     case "slack":
       return { text: bodyOf(message, forSlack, 4000), mrkdwn: false, unfurl_links: false };
+    case "slackOnDiscord":
+      return { text: bodyOf(message, forSlack, 2000) };
     case "discord":
       return {
         content: bodyOf(message, (text) => withoutMarkdown(inert(text)).replaceAll("<", "\\<"), 2000),

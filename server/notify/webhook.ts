@@ -7,13 +7,14 @@ import { sendOutbound, outboundUrl } from "../base/outbound.ts";
 import { printable } from "../protocol/printable.ts";
 import { cut } from "./notice.ts";
 import { MessageRefused, type Channel } from "./outbox.ts";
-import { bodyFor, serviceAt, type Service } from "./services.ts";
+import { bodyFor, serviceAt, SERVICES, type Service } from "./services.ts";
 
 const LIMITS = { timeoutMs: 15_000, limitBytes: 1 << 20, isPrivateAllowed: true, isPrivateHttpAllowed: true };
 const SECRET = /^(?:whsec_)?[A-Za-z0-9+/]{32,}={0,2}$/;
 /** These statuses blame the request's body; a firewall in front of a service answers 403 to text that it dislikes. */
 const REFUSALS = [400, 403, 406, 413, 422];
 const REASON_BYTES = 300;
+const NAMED = SERVICES.filter((name) => name !== "webhook").join(", ");
 
 export interface WebhookOptions {
   /** Without it, the address decides. */
@@ -30,6 +31,10 @@ export function webhookRecipient(address: string, secret: string | undefined, op
   const { service = serviceAt(url), routingKey } = options;
   const name = `the webhook at ${url.host}`;
   const invalid = (why: string) => new Failure("Config_Invalid", `${name} ${why}`);
+  if (secret === undefined && service === "webhook" && options.service === undefined)
+    throw invalid(
+      `has the address of no known service; for a chat or PagerDuty, set "service" to one of ${NAMED}. A program of your own needs a "secretFile"; make one with: openssl rand -base64 32`,
+    );
   if (secret === undefined ? service === "webhook" : !SECRET.test(secret))
     throw invalid('needs a "secretFile" with 24 bytes or more in base64; make one with: openssl rand -base64 32');
   if ((service === "pagerDuty") !== (routingKey !== undefined))

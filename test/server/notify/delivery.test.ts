@@ -245,6 +245,8 @@ describe("notify: delivery", () => {
       [{ recipients: [webhook({ subjects: ["Nodes"] })] }, "the subjects are NodeMissing"],
       [{ recipients: [webhook({ subjects: ["RedemptionReady"] })] }, 'needs "account" and "rpc"'],
       [{ recipients: [webhook({ secretFile: undefined })] }, "openssl rand"],
+      [{ recipients: [webhook({ secretFile: undefined })] }, 'set "service" to one of slack, discord'],
+      [{ recipients: [webhook({ secretFile: undefined, service: "webhook" })] }, "24 bytes or more"],
       [{ recipients: [webhook({ secretFile: "short" })] }, "24 bytes or more"],
       [{ recipients: [webhook({ service: "irc" })] }, "the services are webhook, slack"],
       [{ recipients: [webhook({ service: "PagerDuty" })] }, "routingKeyFile"],

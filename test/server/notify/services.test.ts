@@ -19,6 +19,7 @@ const messageOf = (...texts: string[]) =>
 const CHATS = [
   ["slack", ["text", "mrkdwn", "unfurl_links"], "text", 4000],
   ["discord", ["content", "allowed_mentions"], "content", 2000],
+  ["slackOnDiscord", ["text"], "text", 2000],
   ["googleChat", ["text"], "text", 4096],
   ["mattermost", ["text"], "text", 4000],
 ] as const;
@@ -37,6 +38,47 @@ describe("notify: the body for each service", () => {
     };
     for (const [address, service] of Object.entries(services)) expect(serviceAt(new URL(address))).to.equal(service);
   });
+
+  const WORKFLOW = "workflows/0a/triggers/manual/paths/invoke";
+  const SPELLINGS = {
+    slack: [
+      "hooks.slack-gov.com/services/T0/B0/x",
+      "relay.example.org/services/T0/B0/x",
+      "hooks.slack.com/triggers/E0/12/ab",
+      "relay.example.org/workflows/T0/A0/12/ab",
+    ],
+    discord: ["discordapp.com/api/webhooks/12/a-b", "ptb.discord.com/API/v9/Webhooks/12/a-b"],
+    slackOnDiscord: ["discord.com/api/webhooks/12/a-b/slack"],
+    googleChat: ["chat.googleapis.com/v1/spaces/AAA-b/messages"],
+    mattermost: [`example.org/chat/hooks/${"a1".repeat(13)}`],
+    teams: [
+      `default0a.73.environment.api.powerplatform.com/powerautomate/automations/direct/${WORKFLOW}`,
+      `default0a.73.environment.api.powerplatform.com/powerautomate/automations/direct/cu/09/${WORKFLOW}`,
+      `prod-01.usgovtexas.logic.azure.us/${WORKFLOW}`,
+      "x.logic.azure.cn/workflows/0a-1b/triggers/Manual/paths/invoke",
+      "firm.webhook.office.com/webhookb2/a@b/IncomingWebhook/c/d/e",
+      "firm.webhook.office365.us/webhookb2/a",
+      "outlook.office365.com/webhook/a",
+      "relay.example.org/webhookb2/a@b/IncomingWebhook/c/d",
+    ],
+    pagerDuty: ["events.pagerduty.com/v2/enqueue"],
+    webhook: [
+      "example.org/services/test/billing/x",
+      "hooks.slack.com.example.org/a",
+      "x.logic.azure.com/workflows/0a/triggers/Own/paths/invoke",
+    ],
+  };
+  for (const [service, addresses] of Object.entries(SPELLINGS))
+    it(`knows ${service} by each of its addresses, however it is written`, () => {
+      for (const address of addresses) {
+        const [host = "", path = ""] = address.split(/\/(.*)/);
+        for (const start of [`${host}/`, `${host.toUpperCase()}:443/`, `${host}.:8443//`])
+          for (const end of ["", "/", "/?sig=a/b"]) {
+            const url = `https://${start}${path}${end}`;
+            expect(serviceAt(new URL(url)), url).to.equal(service);
+          }
+      }
+    });
 
   for (const [service, fields, field, limit] of CHATS) {
     const bodyOf = (...texts: string[]) => bodyFor(service, messageOf(...texts), undefined) as Record<string, string>;
