@@ -16,6 +16,7 @@ const TLS_WANTED = /no encryption|SSL off|(?:SSL|TLS)\b.*required|insecure|sslmo
 
 /** The failure of the first connection. */
 export function explainConnection(error: unknown, config: pg.ClientConfig): Failure {
+  if (error instanceof Failure) return error;
   const [code, message] = [codeOf(error), messageOf(error)];
   const hasOwnFile = /[?&]sslrootcert=/.test(config.connectionString ?? "");
   const certificate = explainCertificate(error, hasOwnFile ? "the file of sslrootcert" : undefined);

@@ -109,6 +109,16 @@ describe("rackbond oracle init", () => {
       [["--url", "http://oracle.example.org"], "HTTPS"],
       [["--name", "Firm\u0007<b>"], "name must"],
       [["--peer-port", "3010"], "two services"],
+      [["--database-url", "postgres://u:CANARY/CANARY@a/d"], "write / as %2F"],
+      [
+        [
+          "--portal-url",
+          "https://portal.example.org",
+          "--database-url=postgres://u@a,b/d",
+          "--portal-database-url=postgres://u@b,a/d",
+        ],
+        "would share a database",
+      ],
       [["--rpc", "CANARY"], "RACKBOND_RPC_URL"],
       [["--gas-key", "keystore:none.json?password-file=none"], "cannot read the keystore"],
       [["--gas-key", `plain:0x${"1".repeat(64)}`], "production"],
