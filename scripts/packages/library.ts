@@ -11,7 +11,7 @@ import { pack } from "./make.ts";
 /** A package that others import. The folder packages/NAME has its manifest and its README. */
 export interface Library {
   readonly name: string;
-  /** The text of its files by path. TypeScript is shipped as JavaScript with declarations. */
+  /** The text of its files by path. TypeScript is shipped with declarations, as ES modules and as CommonJS. */
   readonly files: Readonly<Record<string, string>>;
   /** Packages that it needs, in the versions that the project is built with. */
   readonly dependencies: readonly string[];
@@ -21,11 +21,19 @@ export interface Library {
 export async function makeLibrary(library: Library, to: string): Promise<string> {
   const folder = join(to, "package");
   rmSync(to, { recursive: true, force: true });
+  const files = new Map<string, string>();
   for (const [path, text] of Object.entries(library.files)) {
     if (path.endsWith(".ts")) {
-      put(folder, path.replace(/ts$/, "js"), withoutTypes(path, text));
-      put(folder, path.replace(/ts$/, "d.ts"), ts.transpileDeclaration(text, { fileName: path }).outputText);
-    } else put(folder, path, text);
+      files.set(path.replace(/ts$/, "js"), withoutTypes(path, text));
+      files.set(path.replace(/ts$/, "d.ts"), ts.transpileDeclaration(text, { fileName: path }).outputText);
+    } else files.set(path, text);
+  }
+  // A CommonJS project has another build of ethers, with other types. It gets its own copy of the code and declarations.
+  put(folder, "cjs/package.json", JSON.stringify({ type: "commonjs", sideEffects: false }));
+  for (const [path, text] of files) {
+    put(folder, path, text);
+    if (path.endsWith(".d.ts")) put(folder, `cjs/${path}`, text);
+    else if (path.endsWith(".js")) put(folder, `cjs/${path}`, toCommonJs(path, text));
   }
   const { devDependencies } = JSON.parse(fileText("package.json")) as { devDependencies: Record<string, string> };
   const dependencies = Object.fromEntries(library.dependencies.map((name) => [name, devDependencies[name]]));
@@ -33,4 +41,9 @@ export async function makeLibrary(library: Library, to: string): Promise<string>
   put(folder, "package.json", JSON.stringify({ ...manifest, version: VERSION, dependencies }, null, 2));
   put(folder, "README.md", fileText(`packages/${library.name}/README.md`));
   return await pack(folder, to);
+}
+
+function toCommonJs(fileName: string, code: string): string {
+  const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
+  return ts.transpileModule(code, { fileName, compilerOptions }).outputText;
 }

@@ -64,12 +64,29 @@ export async function mistakes() {
 }
 `;
 
+/** A program that uses each entry point. The factory's contract must be of the program's own build of ethers. */
+const EVERY_ENTRY = `
+import { BaseContract, VoidSigner, ZeroAddress } from "ethers";
+import { createClient } from "rackbond-client";
+import { verifyLotHour } from "rackbond-client/verify";
+import { Telemetry__factory } from "rackbond-contracts";
+import { TelemetryAbi } from "rackbond-contracts/abis";
+import { deployments } from "rackbond-contracts/deployments";
+import { ClassToken__factory } from "rackbond-contracts/types/factories/facility/ClassToken__factory.js";
+
+const telemetry = Telemetry__factory.connect(deployments[31337].addresses.telemetry, new VoidSigner(ZeroAddress));
+const functions = [createClient("http://127.0.0.1").getLot, verifyLotHour, ClassToken__factory.connect];
+console.log([telemetry instanceof BaseContract, TelemetryAbi.length > 0, ...functions.map((one) => typeof one)].join(" "));
+`;
+const TSC = [process.execPath, join(ROOT, "node_modules/typescript/bin/tsc")];
+
 describe("the packages for integrators, installed into an empty folder", function () {
   this.timeout(900_000);
   const closing = openClosing();
   let folder: string;
   let world: RunningWorld;
   let program: Program;
+  const archives: string[] = [];
   const worldFile = () => join(world.folder, "world.json");
 
   before(async () => {
@@ -77,7 +94,6 @@ describe("the packages for integrators, installed into an empty folder", functio
     closing.add(() => rmSync(folder, { recursive: true, force: true }));
     world = await startWorld();
     closing.add(() => world.stop());
-    const archives: string[] = [];
     for (const library of [await clientLibrary(), contractsLibrary([worldFile()])])
       archives.push(await makeLibrary(library, join(world.folder, library.name)));
     await startChild(folder, ["npm", "install", "--prefer-offline", "--prefix", folder, ...archives]).output();
@@ -91,8 +107,7 @@ describe("the packages for integrators, installed into an empty folder", functio
     const epoch = String(await runHour(world, program));
     await program.follow();
     put(folder, "use.mts", integrator(program.apiUrl, world.rpcUrl));
-    const tsc = [process.execPath, join(ROOT, "node_modules/typescript/bin/tsc")];
-    await startChild(folder, [...tsc, "--strict", "--skipLibCheck", "--module", "nodenext", "use.mts"]).output();
+    await startChild(folder, [...TSC, "--strict", "--skipLibCheck", "--module", "nodenext", "use.mts"]).output();
     for (const [version, node] of installedNodes()) {
       expect(JSON.parse(await startChild(folder, [node, "use.mjs"]).output()), version).to.deep.equal({
         epoch,
@@ -103,6 +118,36 @@ describe("the packages for integrators, installed into an empty folder", functio
         refusals: [404, 400, "TypeError"],
       });
     }
+  });
+
+  for (const [module, resolution, type] of [
+    ["node16", "node16", "commonjs"],
+    ["commonjs", "node10", "commonjs"],
+    ["nodenext", "nodenext", "module"],
+    ["esnext", "bundler", "module"],
+  ] as const)
+    it(`have types and code at each entry point for a ${type} project with the resolution ${resolution}`, async () => {
+      const project = join(folder, resolution);
+      put(project, "package.json", JSON.stringify({ type }));
+      put(project, "use.ts", EVERY_ENTRY);
+      const settings = ["--strict", "--target", "es2020", "--module", module, "--moduleResolution", resolution];
+      await startChild(project, [...TSC, ...settings, "use.ts"]).output();
+      for (const [version, node] of installedNodes()) {
+        // Jest and older versions of Node cannot require an ES module.
+        const flags = node === process.execPath ? ["--no-experimental-require-module"] : [];
+        const printed = await startChild(project, [node, ...flags, "use.js"]).output();
+        expect(printed.trim(), version).to.equal("true true function function function");
+      }
+    });
+
+  it("install beside ethers 5, which can use their ABIs", async () => {
+    const project = join(world.folder, "with-ethers-5");
+    put(project, "package.json", JSON.stringify({ dependencies: { ethers: "^5.7.2" } }));
+    await startChild(project, ["npm", "install", "--prefer-offline", "--prefix", project, ...archives]).output();
+    const use = `const { ethers } = require("ethers");
+      const { functions } = new ethers.utils.Interface(require("rackbond-contracts/abis").TelemetryAbi);
+      console.log(ethers.version, "lastEpoch()" in functions);`;
+    expect(await startChild(project, [process.execPath, "-e", use]).output()).to.match(/^ethers\/5\S+ true/);
   });
 
   it("have sources that compile to the shipped ABI", () => {
