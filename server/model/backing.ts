@@ -7,7 +7,7 @@ import type { FacilityListing } from "../schemas/listing.ts";
 import type { EquityOutcomes } from "../schemas/outcomes.ts";
 import type { FacilityValue, LotValue } from "../schemas/values.ts";
 import { centOf } from "../wording/shownAmounts.ts";
-import { allSharesOf, lostAssetsOf, type TrancheResult } from "./buying.ts";
+import { allSharesOf, findDebt, findLoss, type TrancheResult } from "./buying.ts";
 import { boundLease, committedRent } from "./committedRent.ts";
 import { begunCount, rentAt } from "./lease.ts";
 
@@ -163,7 +163,10 @@ export function findCommittedTerm(leases: readonly LeaseAhead[], cover: readonly
 }
 
 /** The sum of an amount over a tranche and those that are paid before it. For the equity these are all senior tranches. */
-export function sumThrough({ classIndex }: Pick<FacilityClass, "classIndex">, amounts: readonly string[]): bigint {
+export function sumThrough(
+  { classIndex }: Pick<FacilityClass, "classIndex">,
+  amounts: readonly (string | bigint)[],
+): bigint {
   return sum(amounts.slice(0, classIndex + 1).map(BigInt));
 }
 
@@ -186,14 +189,13 @@ export function compareDebtWithSale(outcomes: EquityOutcomes | undefined, of: Fa
  */
 export function stakeOf(facility: Facility, of: FacilityClass, heldShares: bigint, dirtyWad = 0n) {
   const allShares = allSharesOf(facility, of);
-  const owedAssets = BigInt(facility.state === "Raising" ? of.targetAssets : of.owedAssets);
-  const allAssets = of.kind === "Senior" ? owedAssets : (allShares * dirtyWad) / WAD;
+  const allAssets = of.kind === "Senior" ? findDebt(facility, of) : (allShares * dirtyWad) / WAD;
   if (allAssets === 0n) return undefined;
   const exampleAssets = EXAMPLE_COUNT * 10n ** BigInt(facility.assetDecimalCount);
   const assets = heldShares > 0n ? (allAssets * heldShares) / allShares : exampleAssets;
   const shares = heldShares > 0n ? heldShares : max(1n, (exampleAssets * allShares) / allAssets);
   const lostIn = (result: TrancheResult, mostAssets = assets) =>
-    min(mostAssets, lostAssetsOf(facility, of, result, { shares, paidAssets: assets }));
+    min(mostAssets, findLoss(facility, of, result, { shares, paidAssets: assets }).lostAssets);
   const digitCount = assets < exampleAssets / 10n ? 2 : 0;
   const cent = centOf(facility.assetDecimalCount, digitCount);
   return {

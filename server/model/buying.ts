@@ -1,4 +1,4 @@
-import { max } from "../protocol/bigints.ts";
+import { max, min } from "../protocol/bigints.ts";
 import { isCallablePurchase } from "../protocol/financing/cautions.ts";
 import { BPS, WAD } from "../protocol/units.ts";
 import type { Facility } from "../schemas/api.ts";
@@ -96,21 +96,23 @@ export interface TrancheResult {
    * equity, the lost part of the price.
    */
   readonly lossBps: number;
-  /** A senior tranche's principal and interest that are never paid. */
+  /** A senior tranche's loss in money: its principal and interest that are never paid, up to that debt. */
   readonly unpaidAssets: bigint;
   /** Only the equity has these two. */
   readonly multipleBps: number | null;
   readonly yieldBps: number | null;
 }
 
+type Sized = Pick<FacilityClass, "kind" | "classIndex" | "targetAssets" | "totalShares" | "owedAssets">;
+
 /** A tranche's results by scenario. There are none without outcomes, or for an equity that has no price. */
 export function resultsOf(
   { state }: Pick<Facility, "state">,
-  of: Pick<FacilityClass, "kind" | "classIndex" | "targetAssets" | "totalShares" | "owedAssets">,
+  of: Sized,
   answer: Pick<EquityOutcomes, "outcomes" | "defaultLossAssets" | "stops" | "asOfAt"> | undefined,
   dirtyWad = 0n,
 ): Partial<Record<TrancheResult["scenario"], TrancheResult>> {
-  const size = BigInt(state === "Raising" ? of.targetAssets : of.kind === "Senior" ? of.owedAssets : of.totalShares);
+  const size = of.kind === "Senior" ? findDebt({ state }, of) : allSharesOf({ state }, of);
   if (answer === undefined || size === 0n) return {};
   const { outcomes, defaultLossAssets, stops = [], asOfAt } = answer;
   const results: TrancheResult[] = [];
@@ -118,10 +120,10 @@ export function resultsOf(
     // A loan has no outcomes, and an older API gives it only the loss of a default.
     const runs = [...outcomes, { scenario: "Default" as const, classLossAssets: defaultLossAssets }, ...stops];
     for (const run of runs.filter((one) => one.classLossAssets.length > 0)) {
-      const unpaidAssets = BigInt(run.classLossAssets[of.classIndex]!);
       const owedAssets = run.scenario === "Leaving" ? BigInt(run.classOwedAssets[of.classIndex]!) : size;
       // Unpaid future interest can exceed the debt, but a buyer cannot lose more than all.
-      const lossBps = Math.min(Number((unpaidAssets * BPS) / max(1n, owedAssets)), Number(BPS));
+      const unpaidAssets = min(BigInt(run.classLossAssets[of.classIndex]!), owedAssets);
+      const lossBps = Number((unpaidAssets * BPS) / max(1n, owedAssets));
       results.push({ scenario: run.scenario, lossBps, unpaidAssets, multipleBps: null, yieldBps: null });
     }
   } else if (dirtyWad > 0n && outcomes.length > 0)
@@ -134,8 +136,13 @@ export function resultsOf(
 }
 
 /** The shares among which a tranche's coming payments are divided. A raise is projected at its target. */
-export function allSharesOf({ state }: Pick<Facility, "state">, of: FacilityClass): bigint {
+export function allSharesOf({ state }: Pick<Facility, "state">, of: Sized): bigint {
   return BigInt(state === "Raising" ? of.targetAssets : of.totalShares);
+}
+
+/** What a senior tranche is owed today. A raise is projected at its target. */
+export function findDebt({ state }: Pick<Facility, "state">, of: Sized): bigint {
+  return BigInt(state === "Raising" ? of.targetAssets : of.owedAssets);
 }
 
 function scheduleOf({ facility, value, calendar }: FacilityMarket, of: FacilityClass) {
@@ -199,14 +206,33 @@ export function paymentsOf(
     .filter(({ assets }) => assets > 0n);
 }
 
-/** A scenario's loss for some shares: their part of a senior tranche's unpaid debt, or the lost part of the equity's price. */
-export function lostAssetsOf(
+/** A loss in money, and the amount of which its percentage is. */
+export interface Loss {
+  readonly stakeAssets: bigint;
+  readonly lostAssets: bigint;
+}
+
+/**
+ * A scenario's loss for some shares, rounded down. Senior shares lose their part of the unpaid debt, whatever they cost
+ * or are worth. The equity loses a part of `paidAssets`, which is its price or its value.
+ */
+export function findLoss(
   facility: Pick<Facility, "state">,
-  of: FacilityClass,
+  of: Sized,
   { lossBps, unpaidAssets }: TrancheResult,
   { shares, paidAssets }: { shares: bigint; paidAssets: bigint },
-): bigint {
-  return of.kind === "Senior"
-    ? (unpaidAssets * shares) / allSharesOf(facility, of)
-    : (paidAssets * BigInt(lossBps)) / BPS;
+): Loss {
+  if (of.kind !== "Senior") return findLossOn(paidAssets, lossBps);
+  const whole = { stakeAssets: findDebt(facility, of), lostAssets: unpaidAssets };
+  return divideLoss(whole, shares, allSharesOf(facility, of));
+}
+
+/** The loss of a part of an amount, rounded down. */
+export function findLossOn(stakeAssets: bigint, lossBps: number): Loss {
+  return { stakeAssets, lostAssets: (stakeAssets * BigInt(lossBps)) / BPS };
+}
+
+/** What falls to `part` of `whole`, rounded down. */
+export function divideLoss({ stakeAssets, lostAssets }: Loss, part: bigint, whole: bigint): Loss {
+  return { stakeAssets: (stakeAssets * part) / max(1n, whole), lostAssets: (lostAssets * part) / max(1n, whole) };
 }

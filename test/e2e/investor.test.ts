@@ -318,7 +318,7 @@ describe("investor's story", function () {
   it("sees a yield and its loss in the portfolio, repays in four clicks, and takes the shares back in four", async () => {
     const position = () => contracts().markets.position(place().markets[0]!.id, first.account);
     await page.goto("/portfolio");
-    await shown("are on investments less debt");
+    await shown("is on investments less debt");
     await settled(page);
     expect(await shown("Amounts in tUSD"))
       .to.match(/Debt\s+−1,000\.\d\d\s[^]+Net value, with cash\s+1,0\d\d,\d{3}\./)

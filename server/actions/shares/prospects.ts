@@ -1,6 +1,14 @@
 import type { PortalApi } from "../action.ts";
 import { readLendersLoss } from "../lending/lendersLoss.ts";
-import { maturityOf, returnsOf } from "../../model/buying.ts";
+import {
+  divideLoss,
+  findLoss,
+  findLossOn,
+  maturityOf,
+  returnsOf,
+  type Loss,
+  type TrancheResult,
+} from "../../model/buying.ts";
 import { lostBpsOf } from "../../model/lendersLoss.ts";
 import { blended, type Prospect } from "../../model/netValue.ts";
 import { sum } from "../../protocol/bigints.ts";
@@ -14,21 +22,27 @@ import type { FacilityValue } from "../../schemas/values.ts";
 
 // What a holding yields in a year if all rent is paid, and what it loses if the largest lessee defaults.
 
-export const UNKNOWN_PROSPECT: Prospect = { yieldBps: null, lossBps: null };
+/** Some shares, and their value if it is known. */
+export interface Held {
+  readonly shares: bigint;
+  readonly assets: bigint | null;
+}
+
+export interface HoldingProspect extends Prospect {
+  /** A holder's loss in money; null if it is not known. */
+  readonly findLoss: (held: Held) => Loss | null;
+}
+
+export const UNKNOWN_PROSPECT: HoldingProspect = { yieldBps: null, lossBps: null, findLoss: () => null };
 
 /** A tranche's prospect, its loss if all lessees default and GPU prices halve, and its last scheduled payment date. */
-export interface TrancheOutlook extends Prospect {
-  readonly downturnBps: number | null;
+export interface TrancheOutlook extends HoldingProspect {
+  readonly findDownturnLoss: HoldingProspect["findLoss"];
   readonly maturityAt: string | null;
 }
 
-export async function readTranche(api: PortalApi, address: string, classIndex: number): Promise<Prospect> {
-  const { yieldBps, lossBps } = await readTrancheOutlook(api, address, classIndex);
-  return { yieldBps, lossBps };
-}
-
 /** The yield is that at a share's value before safety discounts, so that a discount does not pass for income. */
-async function readTrancheOutlook(api: PortalApi, address: string, classIndex: number): Promise<TrancheOutlook> {
+export async function readTranche(api: PortalApi, address: string, classIndex: number): Promise<TrancheOutlook> {
   const read = <Answer>(part: string) => api.request<Answer>("GET", `v1/facilities/${address}${part}`);
   const [facility, value, calendar, outcomes] = await Promise.all([
     read<Facility>(""),
@@ -45,16 +59,21 @@ async function readTrancheOutlook(api: PortalApi, address: string, classIndex: n
   const yieldBps = returns.isCallable ? worstBps : isRaising ? returns.waitedYieldBps : returns.yieldBps;
   // A schedule that the rent cannot meet gives no yield.
   const isShort = of.kind === "Senior" && (base?.lossBps ?? 0) > 0;
+  const findLossIn = (result: TrancheResult | undefined, { shares, assets }: Held) =>
+    result === undefined || (assets === null && of.kind !== "Senior")
+      ? null
+      : findLoss(facility, of, result, { shares, paidAssets: assets ?? 0n });
   return {
     yieldBps: priceWad === 0n || isShort ? null : yieldBps,
     lossBps: stopped?.lossBps ?? null,
-    downturnBps: downturn?.lossBps ?? null,
+    findLoss: (held) => findLossIn(stopped, held),
+    findDownturnLoss: (held) => findLossIn(downturn, held),
     maturityAt: maturityOf(calendar.items, classIndex) ?? null,
   };
 }
 
 /** A vault's prospect, and that of each tranche in it. */
-export interface VaultProspects extends Prospect {
+export interface VaultProspects extends HoldingProspect {
   readonly downturnBps: number | null;
   /** The yield without the vault's cash. */
   readonly investedYieldBps: number | null;
@@ -62,11 +81,6 @@ export interface VaultProspects extends Prospect {
 }
 
 /** The prospect of a vault's present holdings. Without a currency it is the dollar's vault. */
-export async function readVault(api: PortalApi, currency: string | undefined): Promise<Prospect> {
-  const { yieldBps, lossBps } = await readVaultProspects(api, currency);
-  return { yieldBps, lossBps };
-}
-
 export async function readVaultProspects(api: PortalApi, currency: string | undefined): Promise<VaultProspects> {
   const query: Record<string, string> = currency === undefined ? {} : { currency };
   const [vault, holdings] = await Promise.all([
@@ -75,26 +89,31 @@ export async function readVaultProspects(api: PortalApi, currency: string | unde
   ]);
   const parts = holdings
     .filter(({ shares }) => shares !== "0")
-    .map(async ({ facility, classIndex, classToken, isUsable, exitAssets }) => ({
-      ...(await readTrancheOutlook(api, facility, classIndex)),
-      classToken,
-      assets: isUsable ? BigInt(exitAssets) : null,
-    }));
+    .map(async ({ facility, classIndex, classToken, shares, isUsable, exitAssets }) => {
+      const outlook = await readTranche(api, facility, classIndex);
+      const held = { shares: BigInt(shares), assets: isUsable ? BigInt(exitAssets) : null };
+      return { ...outlook, ...held, classToken, loss: outlook.findLoss(held) };
+    });
   const [tranches, allAssets] = [await Promise.all(parts), BigInt(vault.exitAssets)];
-  const inDownturn = tranches.map((one) => ({ ...one, lossBps: one.downturnBps }));
+  const inDownturn = tranches.map((one) => ({ ...one, loss: one.findDownturnLoss(one) }));
+  const { yieldBps, lossBps, loss } = blended(tranches, allAssets);
   return {
-    ...blended(tranches, allAssets),
+    yieldBps,
+    lossBps,
+    findLoss: ({ assets }) => (loss === null || assets === null ? null : divideLoss(loss, assets, allAssets)),
     downturnBps: blended(inDownturn, allAssets).lossBps,
     investedYieldBps: blended(tranches, sum(tranches.map(({ assets }) => assets ?? 0n))).yieldBps,
     tranches,
   };
 }
 
-export async function readDeposit(api: PortalApi, marketId: string): Promise<Prospect> {
+export async function readDeposit(api: PortalApi, marketId: string): Promise<HoldingProspect> {
   const market = await api.request<Market>("GET", `v1/markets/${marketId}`);
   const loss = await readLendersLoss(api, market);
+  const lossBps = loss && lostBpsOf(loss.lostAssets, BigInt(market.totalSupplyAssets));
   return {
     yieldBps: market.isInDeployment ? market.supplyRateBps : null,
-    lossBps: loss && lostBpsOf(loss.lostAssets, BigInt(market.totalSupplyAssets)),
+    lossBps,
+    findLoss: ({ assets }) => (lossBps === null || assets === null ? null : findLossOn(assets, lossBps)),
   };
 }

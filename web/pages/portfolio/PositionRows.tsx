@@ -1,7 +1,7 @@
 import { Badge, Table } from "@mantine/core";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
-import { ownProspectOf } from "../../../server/model/netValue.ts";
+import type { Weighted } from "../../../server/model/netValue.ts";
 import { WAD } from "../../../server/protocol/units.ts";
 import type { FacilityLoan } from "../../../server/schemas/money.ts";
 import { percentExactText, percentUpText } from "../../../server/wording/ratios.ts";
@@ -48,14 +48,20 @@ export function Row({ title, note, actions, className, ...figures }: RowProps) {
   );
 }
 
-/** The amount below a loss in percent. */
-export function Lost({ assets }: { assets: bigint | null }) {
+/** The amount below a loss in percent. What the percentage is of stands below it, unless that is the shown value. */
+export function Lost({ loss, assets }: Pick<Weighted, "loss" | "assets">) {
+  const words = useWords(portfolioWords);
+  const text = useBareText();
+  if (loss === null || loss.lostAssets === 0n) return null;
+  const { stakeAssets, lostAssets } = loss;
+  const isValue = assets !== null && text(assets) === text(stakeAssets);
   return (
-    Boolean(assets) && (
+    <>
       <small>
-        <Bare assets={-assets!} isEstimate />
+        <Bare assets={-lostAssets} isEstimate />
       </small>
-    )
+      {stakeAssets > 0n && !isValue && <small>{words.ofStake(text(stakeAssets))}</small>}
+    </>
   );
 }
 
@@ -71,7 +77,7 @@ function showProspect(of: ReturnType<Prospects["get"]>, yieldNote?: string | fal
       inDefault: (
         <>
           <ProspectText of={of} name="lossBps" />
-          <Lost assets={ownProspectOf([of], []).lostAssets} />
+          <Lost loss={of.loss} assets={of.assets} />
         </>
       ),
     }

@@ -96,7 +96,7 @@ function TotalRow({ books, of, prospects, owes }: TableProps & { prospects: Pros
   const base = own.ownAssets === null ? words.unknown : text(own.ownAssets);
   const figure = (name: "yieldBps" | "lossBps", tone: string) => (
     <b className={`figure small ${own[name] === null ? "" : tone}`}>
-      {isOwing ? "—" : <ProspectText of={own} name={name} />}
+      {isOwing && own[name] === null ? "—" : <ProspectText of={own} name={name} />}
     </b>
   );
   return (
@@ -114,7 +114,7 @@ function TotalRow({ books, of, prospects, owes }: TableProps & { prospects: Pros
         inDefault: (
           <>
             {figure("lossBps", own.lossBps === 0 ? "" : "loss")}
-            <Lost assets={own.lostAssets} />
+            <Lost loss={own.loss} assets={own.ownAssets} />
           </>
         ),
       })}

@@ -14,7 +14,7 @@ export const portfolioWords = withLabels({
     amountsIn: (symbol: string) => `Amounts in ${symbol}`,
     owned: "What you own and owe",
     ownedLead:
-      "Yields are at the appraised value, not the ask price, if all rent is paid. Losses are those if each facility's largest lessee defaults today.",
+      "Yields are at the appraised value, not the ask price, if all rent is paid. Losses are those if each facility's largest lessee defaults today. A senior tranche loses its unpaid debt, so its loss is a part of what you are owed, not of its value.",
     positionsIn: (symbol: string) => `Holdings and debts in ${symbol}`,
     noPositions: "You have no shares",
     noPositionsHint: "Subscribe to a facility that is raising money, or buy shares from another holder.",
@@ -59,9 +59,9 @@ export const portfolioWords = withLabels({
     stillOwed: "still owed",
     inAll: "Yours in all",
     afterDebt: "Yours after debt",
-    onInvestments: (money: string) => `Yield and loss are on your investments, which are ${money}`,
-    onOwnMoney: (money: string) =>
-      `Yield (after loan interest) and loss are on investments less debt, which is ${money}`,
+    onInvestments: (money: string) => `The yield is on your investments, which are ${money}`,
+    onOwnMoney: (money: string) => `The yield (after loan interest) is on investments less debt, which is ${money}`,
+    ofStake: (money: string) => `of ${money} at stake`,
     noOwnMoney: "Your debt is at least as large as your investments, so there is no own money to measure a yield on.",
     walletCash: "Cash in your wallet",
     netWithCash: "Net value, with cash",
@@ -90,7 +90,7 @@ export const portfolioWords = withLabels({
     amountsIn: (symbol) => `金額は${symbol}建て`,
     owned: "資産と債務",
     ownedLead:
-      "利回りは、売り気配ではなく本日の評価額を基準とし、賃料を全額回収した場合の値です。損失は、各案件の最大リース先が本日不履行となった場合の試算です。",
+      "利回りは、売り気配ではなく本日の評価額を基準とし、賃料を全額回収した場合の値です。損失は、各案件の最大リース先が本日不履行となった場合の試算です。優先トランシェの損失は回収できない債権額で、損失率は評価額ではなく債権額に対する割合です。",
     positionsIn: (symbol) => `${symbol}建ての資産と債務`,
     noPositions: "保有する持分はありません",
     noPositionsHint: "募集中の案件に申し込むか、他の保有者から購入してください。",
@@ -129,9 +129,9 @@ export const portfolioWords = withLabels({
     stillOwed: "債務は残ります",
     inAll: "保有資産の合計",
     afterDebt: "債務控除後の保有資産",
-    onInvestments: (money) => `利回りと損失は、投資の評価額（${money}）で割った値です`,
-    onOwnMoney: (money) =>
-      `支払利息控除後の収益と損失を、自己資金（投資の評価額から債務を引いた額：${money}）で割った値です`,
+    onInvestments: (money) => `利回りは、投資の評価額（${money}）で割った値です`,
+    onOwnMoney: (money) => `支払利息控除後の収益を、自己資金（投資の評価額から債務を引いた額：${money}）で割った値です`,
+    ofStake: (money) => `対象額${money}のうち`,
     noOwnMoney: "債務が投資の評価額以上のため、割合の基準となる自己資金がありません。",
     walletCash: "ウォレット内の現金",
     netWithCash: "純資産（現金を含む）",

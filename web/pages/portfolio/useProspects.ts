@@ -1,6 +1,12 @@
 import { useQueries } from "@tanstack/react-query";
-import { readDeposit, readTranche, readVault, UNKNOWN_PROSPECT } from "../../../server/actions/shares/prospects.ts";
-import type { Weighted } from "../../../server/model/netValue.ts";
+import {
+  readDeposit,
+  readTranche,
+  readVaultProspects,
+  UNKNOWN_PROSPECT,
+  type HoldingProspect,
+} from "../../../server/actions/shares/prospects.ts";
+import type { Prospect, Weighted } from "../../../server/model/netValue.ts";
 import type { Portfolio } from "../../../server/schemas/money.ts";
 import { pageApi } from "../../action/portalApi.ts";
 import { useApiQuery } from "../../api/api.tsx";
@@ -9,7 +15,10 @@ import { SCENARIO_ASKING } from "../../parts/loans/useRates.ts";
 import { ownShares, vaultsIn } from "./figures.ts";
 
 /** A holding is known by its tranche's token, its vault's asset or its market's id. */
-export type Prospects = ReadonlyMap<string, Weighted & { readonly asset: string; readonly isLoading: boolean }>;
+export type Prospects = ReadonlyMap<
+  string,
+  Prospect & Weighted & { readonly asset: string; readonly isLoading: boolean }
+>;
 
 /** The yield and the loss of each of an account's tranches, vaults and deposits. */
 export function useProspects(portfolio: Portfolio): Prospects {
@@ -17,35 +26,41 @@ export function useProspects(portfolio: Portfolio): Prospects {
   const holdings = [
     ...portfolio.positions
       .filter((position) => ownShares(position) > 0n)
-      .map(({ token, asset, valueAssets, facility, classIndex }) => ({
-        key: [token],
-        asset,
-        valueAssets,
-        read: () => readTranche(pageApi, facility, classIndex),
+      .map((position) => ({
+        key: [position.token],
+        asset: position.asset,
+        shares: ownShares(position),
+        valueAssets: position.valueAssets,
+        read: () => readTranche(pageApi, position.facility, position.classIndex),
       })),
     ...vaultsIn(portfolio).map(({ asset, valueAssets }) => {
       const code = others?.find((one) => one.asset === asset)?.code;
-      return { key: [asset, code], asset, valueAssets, read: () => readVault(pageApi, code) };
+      return { key: [asset, code], asset, shares: 0n, valueAssets, read: () => readVaultProspects(pageApi, code) };
     }),
     ...portfolio.loans.map(({ marketId, asset, supplyAssets }) => ({
       key: [marketId],
       asset,
+      shares: 0n,
       valueAssets: supplyAssets,
       read: () => readDeposit(pageApi, marketId),
     })),
-  ].filter(({ valueAssets }) => valueAssets !== "0");
+  ].filter(({ shares, valueAssets }) => shares > 0n || valueAssets !== "0");
   const answers = useQueries({
     queries: holdings.map(({ key, read }) => ({
       queryKey: [SCENARIO_KEY, "prospect", ...key],
-      queryFn: read,
+      queryFn: (): Promise<HoldingProspect> => read(),
       ...SCENARIO_ASKING,
     })),
   });
   return new Map(
-    holdings.map(({ key, asset, valueAssets }, place) => {
+    holdings.flatMap(({ key, asset, shares, valueAssets }, place) => {
       const { data, isError, isPending } = answers[place]!;
+      const { yieldBps, lossBps, findLoss } = isError || !data ? UNKNOWN_PROSPECT : data;
       const assets = valueAssets === null ? null : BigInt(valueAssets);
-      return [key[0]!, { ...(isError || !data ? UNKNOWN_PROSPECT : data), asset, assets, isLoading: isPending }];
+      const loss = findLoss({ shares, assets });
+      // Shares without a value count only while they are still owed something.
+      if (assets === 0n && !loss?.stakeAssets) return [];
+      return [[key[0]!, { yieldBps, lossBps, loss, asset, assets, isLoading: isPending }]];
     }),
   );
 }

@@ -139,15 +139,16 @@ function Lost(shown: Shown) {
       holdings.some(({ facility, shares }) => facility === address && shares !== "0"),
     ) ?? [];
   const exits = held.map((facility) => <EarlyExit key={facility.address} facility={facility} />);
-  if (lossBps === null)
+  const stake = findStake(shown);
+  const loss = prospects.findLoss({ shares: 0n, assets: stake.assets });
+  if (lossBps === null || loss === null)
     return (
       <Answer formatter={formatter} title={words.lose} figure={null}>
         {vault.totalShares === "0" ? words.empty : words.noProspect} {words.canLose}
         {exits}
       </Answer>
     );
-  const stake = findStake(shown);
-  const lostAssets = (stake.assets * BigInt(lossBps)) / BPS;
+  const { stakeAssets, lostAssets } = loss;
   const downturn = downturnBps !== null && downturnBps > 0 ? lossText(downturnBps, language) : undefined;
   return (
     <Answer
@@ -155,12 +156,12 @@ function Lost(shown: Shown) {
       title={words.lose}
       figure={lossText(lossBps, language)}
       tone={lossBps === 0 ? "" : "bad"}
-      unit={words.ofValue}
+      unit={words.ofStake}
       parts={[
-        [words.kept, stake.assets - lostAssets, "senior"],
+        [words.kept, stakeAssets - lostAssets, "senior"],
         [words.lost, lostAssets, "lost"],
       ]}
-      last={[stake.isOwn ? words.ownToday : words.example, brief(stake.assets)]}
+      last={[(stake.isOwn ? words.ownStake : words.exampleStake)(brief(stake.assets)), brief(stakeAssets)]}
     >
       {held.length > 1 ? words.ifDefaults : words.ifDefault}{" "}
       {downturn === undefined ? words.canLose : stressed(words.ifDownturn(downturn), downturn)}

@@ -1,4 +1,4 @@
-import { lostAssetsOf } from "../../../../server/model/buying.ts";
+import { findLoss } from "../../../../server/model/buying.ts";
 import { sum } from "../../../../server/protocol/bigints.ts";
 import type { Tranche, TrancheProps } from "../../../parts/tranche/useTranche.ts";
 import { textsOf } from "./figureTexts.ts";
@@ -11,7 +11,8 @@ export function YieldAndLoss({ facts, of, figures }: TrancheProps & { figures: F
   const { results, shares, paidAssets, payments } = figures;
   const [isSenior, last] = [of.kind === "Senior", payments.at(-1)];
   const gainAssets = sum(payments.map(({ assets }) => assets)) - paidAssets;
-  const lostAssets = shares > 0n && results.Default ? lostAssetsOf(facts.facility, of, results.Default, figures) : 0n;
+  const lostAssets =
+    shares > 0n && results.Default ? findLoss(facts.facility, of, results.Default, figures).lostAssets : 0n;
   // The equity is promised no gain, so none is stated.
   const gain =
     isSenior &&

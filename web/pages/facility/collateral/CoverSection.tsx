@@ -6,6 +6,7 @@ import {
   type CoverPoint,
   type LeaseAhead,
 } from "../../../../server/model/backing.ts";
+import { resultsOf } from "../../../../server/model/buying.ts";
 import { PREMISES, SALE_SEC } from "../../../../server/model/premises.ts";
 import { max } from "../../../../server/protocol/bigints.ts";
 import { BPS, DAY_SEC } from "../../../../server/protocol/units.ts";
@@ -140,8 +141,8 @@ function Lines({ labels, ...shown }: Shown & { labels: Record<(typeof LINES)[num
   });
   const gaps = cover.filter(({ gapAssets }) => gapAssets > 0n);
   const pointed = gaps.findLast(({ at }) => placeOf(cover, at) < 38) ?? gaps[0];
-  const stop = outcomes?.stops?.find(({ scenario }) => scenario === "Default");
-  const lostAssets = stop ? sumThrough(of, stop.classLossAssets) : 0n;
+  const losses = facility.classes.map((one) => resultsOf(facility, one, outcomes).Default?.unpaidAssets ?? 0n);
+  const lostAssets = sumThrough(of, losses);
   return (
     <div className="cover-row cover-chart">
       <ul className="cover-legend">
