@@ -369,7 +369,7 @@ async function closeDay(run: Run, endAt: number): Promise<void> {
     replaceFileSync(join(run.folder, PAYMENTS_FILE), String(index + 1), 0o644);
   }
   replaceFileSync(join(run.folder, DAY_FILE), String(endAt), 0o644);
-  await program.follow();
+  await program.storePrices();
   run.payments = paid;
 }
 

@@ -87,6 +87,8 @@ export interface Follower {
   start(everyMs: number, onError: (error: unknown) => void): void;
   /** Adds work that is done after each time that the timer has caught up with the chain. */
   afterEach(work: () => Promise<void>): void;
+  /** Catches up and does that work now, for a chain whose time passes faster than the timer can follow. */
+  catchUpAndWork(): Promise<void>;
   /** Whether the newest attempt reached the chain's head, and no event is known to be missing. */
   isCurrent(): boolean;
   /** Cause and remedy while events are known to be missing. */
@@ -515,6 +517,10 @@ export function startFollower(options: FollowOptions): Follower {
         enqueue(everyMs).catch(onError);
         for (const work of works) queue.run(() => (isCurrent ? work() : Promise.resolve())).catch(onError);
       }, everyMs).unref();
+    },
+    async catchUpAndWork() {
+      await enqueue();
+      for (const work of works) await queue.run(work);
     },
     afterEach: (work) => void works.push(work),
     isCurrent: () => isCurrent && completeness.gap() === undefined,

@@ -1,5 +1,7 @@
 import { expect } from "chai";
 
+import type { Held } from "../../server/actions/shares/prospects.ts";
+import { divideLoss, findLossOn } from "../../server/model/buying.ts";
 import { PRICE_SCALE } from "../../server/model/market.ts";
 import { DAY_SEC, YEAR_SEC } from "../../server/protocol/seconds.ts";
 import { emptyMeter } from "../../server/protocol/telemetry/meter.ts";
@@ -50,6 +52,11 @@ const NOW = Date.UTC(2027, 0, 1, 12) / 1000;
 const inDays = (dayCount: number) => String(NOW + dayCount * DAY_SEC);
 const usd = (dollars: number) => String(Math.round(dollars * 1e6));
 const wad = (percent: number) => String((WAD * BigInt(percent)) / 100n);
+/** A prospect that loses a part of a holding's value, or with `owedBps` of a debt of so much a share. */
+const losing = (lossBps: number, owedBps?: bigint) => ({
+  lossBps,
+  findLoss: ({ shares, assets }: Held) => findLossOn(owedBps ? (shares * owedBps) / 10_000n : assets!, lossBps),
+});
 type Changes = Record<string, object | null | undefined>;
 
 describe("the figures that a page draws", function () {
@@ -141,11 +148,11 @@ describe("the figures that a page draws", function () {
     const answers: KeptAnswers = [
       [["api", "/v1/facilities/f/calendar", 0], ((changes["dayCounts"] ?? [30, 365, 366]) as number[]).map(pay)],
       [["api", "/v1/facilities/f/outcomes", 0], [{ ...pay(60), interestAssets: 0n, principalAssets: 0n }]],
-      [["scenario", "prospect", "t"], { yieldBps: 1_000, lossBps: 2_000, ...changes["prospect"] }],
-      [["scenario", "prospect", "usd", undefined], { yieldBps: 800, lossBps: 1_000 }],
+      [["scenario", "prospect", "t"], { yieldBps: 1_000, ...losing(2_000, 9_900n), ...changes["prospect"] }],
+      [["scenario", "prospect", "usd", undefined], { yieldBps: 800, ...losing(1_000) }],
       [["api", "/v1/deployment"], { data: {} }],
       [["api", "vault's holdings", undefined], [{ facility: "f", shares: "0", ...changes["vaultHolding"] }]],
-      [["scenario", "prospect", "m"], { yieldBps: 400, lossBps: 0 }],
+      [["scenario", "prospect", "m"], { yieldBps: 400, ...losing(0) }],
     ];
     return { props: { books, of, claimsApart: changes["apart"] !== undefined }, answers };
   }
@@ -254,6 +261,13 @@ describe("the figures that a page draws", function () {
       "| Cash in your wallet | 7.00 | Net value, with cash | 957.00 | Debt makes a loss larger",
     );
     check(
+      "have a senior tranche's unpaid debt as its loss, also below par",
+      { position: { valueAssets: usd(600) } },
+      "| −20.0% | −198 | of 990.00 at stake | Income vault",
+      "less debt, which is 550.00 | 950.00 | 10.18% | −22.1% | −208 | of 940.00 at stake |",
+    );
+    check("keep that loss if the shares have no value", { position: { valueAssets: "0" } }, "| −20.0% | −198 |");
+    check(
       "count a loan on hardware",
       { ...ON_HARDWARE, ...NO_DEBT },
       "| −300.00 | costs 9.00% |",
@@ -273,7 +287,7 @@ describe("the figures that a page draws", function () {
     );
     check(
       "have no total yield if one is unknown",
-      { prospect: { yieldBps: null, lossBps: null } },
+      { prospect: { yieldBps: null, lossBps: null, findLoss: () => null } },
       "| 950.00 | not known | not known |",
     );
     const gifted = { unknownCostShares: "1" };
@@ -383,7 +397,7 @@ describe("the figures that a page draws", function () {
     const prospects = {
       yieldBps: 950,
       investedYieldBps: 1_000,
-      lossBps: 2_000,
+      ...losing(2_000),
       downturnBps: 4_000,
       tranches,
       ...changes["prospects"],
@@ -410,14 +424,20 @@ describe("the figures that a page draws", function () {
       {},
       "| 9.50% a year",
       "| Invested at 10.00% | 21,000 | Cash | 1,000 | A year on your 2,000 | +190 |",
-      "| −20.0% of today's value | If the largest lessee defaults today. It is −40.0% if all default",
-      "| Not lost | 1,600 | You lose | 400 | Your shares today | 2,000 |",
+      "| −20.0% of its claims and cash | If the largest lessee defaults today. It is −40.0% if all default",
+      "| Not lost | 1,600 | You lose | 400 | Behind your shares, worth 2,000 | 2,000 |",
     );
     check(
       "take a thousand tokens for a visitor without shares",
       { own: { worthAssets: 0n } },
       "| A year on 1,000 | +95.00 |",
-      "| You lose | 200 | On shares worth | 1,000 |",
+      "| You lose | 200 | Behind shares worth 1,000 | 1,000 |",
+    );
+    const whole = { stakeAssets: 27_500n * 10n ** 6n, lostAssets: 5_500n * 10n ** 6n };
+    check(
+      "have the loss on the vault's claims, which can be above its value",
+      { prospects: { findLoss: ({ assets }: Held) => divideLoss(whole, assets!, 22_000n * 10n ** 6n) } },
+      "| Not lost | 2,000 | You lose | 500 | Behind your shares, worth 2,000 | 2,500 |",
     );
     check(
       "do not let no loss read as no risk",
@@ -525,7 +545,27 @@ describe("the figures that a page draws", function () {
       { vault: { isUsable: false } },
       "The share price over time",
       "!Today",
+      "No price for Jan 1, 2027: a tranche in the vault had no valid appraisal.",
     );
+    const days = "NoValue NoValue - Empty NotRecorded - NotRecorded - NotRecorded - NotRecorded - NotRecorded".split(
+      " ",
+    );
+    const prices = ["-", ...days].map((gap, place) => ({
+      at: inDays(place - days.length - (gap === "-" ? 0 : 0.5)),
+      ...(gap === "-" ? { exitWad: wad(99) } : { exitWad: null, gap }),
+    }));
+    checkPrice(
+      "say why days have no price, but not of today if it has one now",
+      { outlook: { prices } },
+      "No price for Dec 20, 2026 to Dec 21, 2026: a tranche in the vault had no valid appraisal.",
+      "No price for Dec 23, 2026: the vault had no shares.",
+      "No price for Dec 26, 2026; Dec 28, 2026; Dec 30, 2026, and 1 earlier gap: this portal recorded none",
+    );
+    checkPrice("name no gap if there is none", {}, "!No price for");
+    it("say it in Japanese too", () => {
+      const page = portal.html(portal.make("price", describeVault({ outlook: { prices } }).props), "ja");
+      expect(readText(page)).to.match(/20日?〜\S+21日?は、保有トランシェに有効な評価額がなかった/);
+    });
   });
 
   // Four GPUs on two hosts. The record has the first ten hours of 1970.

@@ -374,14 +374,49 @@ describe("read model of money", () => {
         );
         expect(await listUntil(atNoon(103) - 1n)).to.deep.equal([
           { at: String(atNoon(100)), exitWad: "100" },
-          { at: String(101n * DAY_SEC), exitWad: null },
+          { at: String(101n * DAY_SEC), exitWad: null, gap: "NotRecorded" },
           { at: String(atNoon(102)), exitWad: "102" },
-          { at: String(103n * DAY_SEC), exitWad: null },
+          { at: String(103n * DAY_SEC), exitWad: null, gap: "NotRecorded" },
         ]);
         const counts = [279, 280, 1925].map(async (day) => (await listUntil(atNoon(day))).length);
         expect(await Promise.all(counts)).to.deep.equal([180, 91, 166]);
         const days = (await listUntil(atNoon(1925))).map(({ exitWad }) => exitWad);
         expect([days[0], ...days.slice(81, 86), days.at(-1)].join()).to.equal("100,991,,,1031,1035,1915");
+      } finally {
+        await store.close();
+      }
+    });
+
+    it("keeps why a day has no price, until that day has one", async () => {
+      const store = await openStoreIn(join(world.folder, "vault-with-gaps"));
+      try {
+        const nowAt = BigInt((await world.provider.getBlock("latest"))!.timestamp);
+        const dayAt = nowAt - (nowAt % DAY_SEC);
+        const withoutShares = new Proxy(contracts.vault, {
+          get: (vault, name): unknown =>
+            name === "totalSupply" ? () => Promise.resolve(0n) : Reflect.get(vault, name),
+        });
+        const empty = { ...contracts, vault: withoutShares };
+        // A value is good at any earlier time, and out of date after a week.
+        const turns = [
+          [-72n, contracts],
+          [-48n, empty],
+          [-47n, contracts],
+          [-24n, empty],
+          [0n, silentContracts],
+          [168n, contracts],
+        ] as const;
+        let asked = contracts;
+        const prices = openVaultPrices({ db: store.db, view: viewsOf(store), contractsAfter: () => asked });
+        for (const [place, [hourCount, answering]] of turns.entries()) {
+          const time = dayAt + hourCount * 3_600n;
+          await insertBlocks(store.db, [{ number: BigInt(place + 1), hash: toBeHex(time, 32) as Hex, time }]);
+          asked = answering;
+          await prices.storeNew();
+        }
+        const gaps = (await prices.listUntil(dayAt + 7n * DAY_SEC)).map(({ gap = "-" }) => gap);
+        expect([...gaps.slice(0, 4), gaps.at(-1)].join(" ")).to.equal("- - Empty NotRecorded NoValue");
+        expect((await prices.before(dayAt))!.at).to.equal(dayAt - 47n * 3_600n);
       } finally {
         await store.close();
       }

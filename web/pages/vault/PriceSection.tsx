@@ -5,11 +5,13 @@ import { Figure, Figures } from "../../components/Figure.tsx";
 import { Hint } from "../../components/Hint.tsx";
 import { Section } from "../../components/Section.tsx";
 import { dateText, numberText, percentText, priceText } from "../../format.ts";
+import { floorToDay, listGaps, type Gap } from "./priceGaps.ts";
 import { placePrices, type PriceLines, type PricePoint } from "./priceLines.ts";
 import type { VaultFormatter } from "./vaultFormatter.tsx";
 
 /** Over a longer time, a day needs its year. */
 const SHORT_SEC = 300 * DAY_SEC;
+const NAMED_GAP_COUNT = 3;
 
 interface PriceProps {
   formatter: VaultFormatter;
@@ -20,7 +22,13 @@ interface PriceProps {
 export function PriceSection({ formatter, outlook }: PriceProps) {
   const { words, language, vault } = formatter;
   const isValued = vault.isUsable && vault.totalShares !== "0";
-  const lines = placePrices([...outlook.prices, { at: outlook.asOfAt, exitWad: isValued ? vault.exitWad : null }]);
+  const gap = vault.totalShares === "0" ? "Empty" : "NoValue";
+  const prices: VaultOutlook["prices"] = [
+    // Today's price may not be stored yet, and the vault's present state then speaks for today.
+    ...outlook.prices.filter(({ at, exitWad }) => exitWad !== null || +at < floorToDay(outlook.asOfAt)),
+    isValued ? { at: outlook.asOfAt, exitWad: vault.exitWad } : { at: outlook.asOfAt, exitWad: null, gap },
+  ];
+  const lines = placePrices(prices);
   const first = lines?.labelled[0];
   let title = words.priceOverTime;
   if (isValued && first !== undefined && first.exitWad !== "0") {
@@ -51,8 +59,23 @@ export function PriceSection({ formatter, outlook }: PriceProps) {
   return (
     <Section title={title} lead={words.priceLead} actions={gains} className="vault-price">
       {lines ? <PriceChart formatter={formatter} outlook={outlook} lines={lines} /> : <Hint>{words.noPrices}</Hint>}
+      {outlook.prices.length > 0 && <GapNotes formatter={formatter} gaps={listGaps(prices)} />}
     </Section>
   );
+}
+
+/** One sentence for each reason why days have no price, with its newest gaps. */
+function GapNotes({ formatter: { words, language }, gaps }: { formatter: VaultFormatter; gaps: readonly Gap[] }) {
+  const toDays = ({ firstAt, lastAt }: Gap) =>
+    firstAt === lastAt
+      ? dateText(firstAt, language)
+      : words.between(dateText(firstAt, language), dateText(lastAt, language));
+  return [...new Set(gaps.map(({ reason }) => reason))].map((reason) => {
+    const own = gaps.filter((gap) => gap.reason === reason);
+    const named = own.slice(-NAMED_GAP_COUNT).map(toDays);
+    const text = words.noPrice(named.join(words.dayDivider), own.length - named.length, words.gaps[reason]);
+    return <Hint key={reason}>{text}</Hint>;
+  });
 }
 
 const toPath = (points: readonly PricePoint[]) => `M${points.map(({ x, y }) => `${x} ${y}`).join("L")}`;
