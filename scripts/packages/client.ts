@@ -36,6 +36,8 @@ export function createClient(url: string, options: { fetch?: typeof fetch } = {}
     "calls.ts": fileText("packages/client/calls.ts"),
     "verify.ts": fileText("server/audit/forClient.ts"), // gives the declarations; the next file replaces its code
     "verify.js": verify.code,
+    // That code awaits while it loads, which CommonJS does not allow.
+    "cjs/verify.js": `exports.verifyLotHour = async (question) => (await import("../verify.js")).verifyLotHour(question);\n`,
     "THIRD-PARTY-LICENSES.txt": licencesOf(verify.packages),
     "openapi.json": JSON.stringify(description),
   };

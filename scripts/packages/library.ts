@@ -11,7 +11,10 @@ import { pack } from "./make.ts";
 /** A package that others import. The folder packages/NAME has its manifest and its README. */
 export interface Library {
   readonly name: string;
-  /** The text of its files by path. TypeScript is shipped with declarations, as ES modules and as CommonJS. */
+  /**
+   * The text of its files by path. TypeScript is shipped with declarations, as ES modules and as CommonJS. A file in
+   * `cjs/` replaces the one that would be made.
+   */
   readonly files: Readonly<Record<string, string>>;
   /** Packages that it needs, in the versions that the project is built with. */
   readonly dependencies: readonly string[];
@@ -32,6 +35,7 @@ export async function makeLibrary(library: Library, to: string): Promise<string>
   put(folder, "cjs/package.json", JSON.stringify({ type: "commonjs", sideEffects: false }));
   for (const [path, text] of files) {
     put(folder, path, text);
+    if (path.startsWith("cjs/") || files.has(`cjs/${path}`)) continue;
     if (path.endsWith(".d.ts")) put(folder, `cjs/${path}`, text);
     else if (path.endsWith(".js")) put(folder, `cjs/${path}`, toCommonJs(path, text));
   }

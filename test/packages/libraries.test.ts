@@ -106,18 +106,35 @@ describe("the packages for integrators, installed into an empty folder", functio
   it("give a program types, and let it use a running system under each Node", async () => {
     const epoch = String(await runHour(world, program));
     await program.follow();
-    put(folder, "use.mts", integrator(program.apiUrl, world.rpcUrl));
-    await startChild(folder, [...TSC, "--strict", "--skipLibCheck", "--module", "nodenext", "use.mts"]).output();
-    for (const [version, node] of installedNodes()) {
-      expect(JSON.parse(await startChild(folder, [node, "use.mjs"]).output()), version).to.deep.equal({
-        epoch,
-        verdict: "proven",
-        lots: ["1", "2"],
-        isSignedIn: true,
-        isCsv: true,
-        refusals: [404, 400, "TypeError"],
-      });
-    }
+    const code = integrator(program.apiUrl, world.rpcUrl);
+    put(folder, "use.mts", code);
+    put(
+      folder,
+      "use.cts",
+      code
+        .replace(/^const api =[^]*^provider\.destroy\(\);/m, (body) => `void (async () => {${body}})();`)
+        .replace(/^export async function mistakes[^]*/m, ""),
+    );
+    await startChild(folder, [
+      ...TSC,
+      "--strict",
+      "--skipLibCheck",
+      "--module",
+      "nodenext",
+      "use.mts",
+      "use.cts",
+    ]).output();
+    for (const [version, node] of installedNodes())
+      for (const file of ["use.mjs", "use.cjs"]) {
+        expect(JSON.parse(await startChild(folder, [node, file]).output()), `${file} under ${version}`).to.deep.equal({
+          epoch,
+          verdict: "proven",
+          lots: ["1", "2"],
+          isSignedIn: true,
+          isCsv: true,
+          refusals: [404, 400, "TypeError"],
+        });
+      }
   });
 
   for (const [module, resolution, type] of [
