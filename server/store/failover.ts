@@ -49,9 +49,13 @@ export class FailoverPool extends pg.Pool {
         if (this.#current === tried) this.#current = { place: (tried.place + 1) % this.#hosts.length };
         const reason = explainConnection(error, this.options).message;
         if (reasons.push(`At ${host.name}, ${reason}`) === this.#hosts.length)
-          throw new Failure("Store_Unreachable", `no host of DATABASE_URL can be used. ${reasons.join(". ")}`, {
-            cause: error,
-          });
+          throw new Failure(
+            "Store_Unreachable",
+            `no host of DATABASE_URL can be used; check that it names the primary server. ${reasons.join(". ")}`,
+            {
+              cause: error,
+            },
+          );
       }
     }
   }

@@ -255,6 +255,11 @@ describe("a deal with skipped hours, curtailment, a new lot, a loan and a deposi
       lending: numberIn(lending, largest),
       portfolio: numberIn(await position.innerText(), /−([\d.]+)%/),
     });
+    const lostOnFacility = numberIn(collateral, /You lose\s+([\d,]+)/);
+    expect(numberIn(await position.innerText(), /%\s+−([\d,]+)\s+of [\d,.]+ at stake/)).to.be.closeTo(
+      lostOnFacility,
+      1,
+    );
     const supplying = await run(holder, "invest supply --class RB1A --amount 1 --dry-run");
     agree(lossIn("Downturn"), {
       overview: numberIn(overview, /Loss if all default, and GPU prices halve\s+−([\d.]+)%/),

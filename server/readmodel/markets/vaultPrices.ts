@@ -103,7 +103,7 @@ export function openVaultPrices({ db, view, contractsAfter }: PastPriceOptions, 
       return price;
     },
 
-    /** The stored prices up to a time, thinned out to `MAX_PRICE_COUNT`. A span without a price has its first stored reason. */
+    /** The stored prices up to a time, thinned out to `MAX_PRICE_COUNT`. A span without one has its first reason. */
     listUntil: async (at: bigint): Promise<VaultOutlook["prices"]> => {
       const { rows } = await db.query<{ at: string; exitWad: string | null; gap: PriceGap | null }>(
         `with span as (
