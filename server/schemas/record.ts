@@ -14,6 +14,7 @@ import {
 } from "../protocol/schemaTypes.ts";
 
 // A lot's service record: how each of its GPUs served in the Final days (docs/reference/methods.md#the-service-record).
+// An optional field is left out where it would be zero or empty.
 
 const described = (description: string) => ({ ...strict, description });
 const figure = (description: string) => orNull(Type.String({ ...U64, description }));
@@ -25,7 +26,9 @@ const OutageSchema = Type.Object(
     deviceIndex: Type.Integer({ ...Count, description: "the GPU's index in the first hour" }),
     hasReading: Type.Boolean({ description: "the first hour has a reading to prove; otherwise prove the absence" }),
   },
-  described("a run of whole hours without service; a skipped hour neither counts nor ends it"),
+  described(
+    "a run of whole hours without service; a skipped hour neither counts nor ends it, and a wait for an auditor ends it",
+  ),
 );
 
 const ServiceSchema = Type.Object(
@@ -54,6 +57,23 @@ const FIGURES = {
   service: orNull(Type.Object(ServiceSchema.properties, described("null if no hour is known"))),
   isSealed: Type.Boolean({ description: "true if any of the readings is sealed" }),
   load: orNull(Type.Object(LoadSchema.properties, described("null if sealed, or if no hour is known"))),
+  waitingSec: Type.Optional(
+    Type.String({
+      ...U64,
+      description: "the part of the downtime in which readings were not allowed until an auditor attested",
+    }),
+  ),
+};
+
+const HOURS = { fromEpoch: U64, toEpoch: U64 };
+
+const ABSENCES = {
+  absentHourCount: Type.Optional(Type.Integer({ ...Count, description: "the hours of all its absences" })),
+  absences: Type.Optional(
+    Type.Array(Type.Object(HOURS, strict), {
+      description: "the newest 20 times that it left the lot's list and came back; not in a month's row",
+    }),
+  ),
 };
 
 export const RecordRowSchema = Type.Object(
@@ -67,6 +87,12 @@ export const RecordRowSchema = Type.Object(
     untilAt: orNull(Type.String({ ...UnixTime, description: "when it was taken out" })),
     isReplacement: Type.Boolean({ description: "true if it was put in after the record began" }),
     ...FIGURES,
+    formerHosts: Type.Optional(
+      Type.Array(Type.Object({ nodeId: U64, downSec: U64 }, strict), {
+        description: "its downtime in other hosts than its last",
+      }),
+    ),
+    ...ABSENCES,
   },
   strict,
 );
@@ -92,7 +118,25 @@ export const RecordRowsSchema = Type.Object(
     earlierLots: Type.Array(
       Type.Object(
         { deviceId: Hash, lotId: U64, untilAt: orNull(UnixTime) },
-        described("another lot whose record had a GPU of this page first; its hours are not added"),
+        described("another lot whose record had a GPU of this page by its last hour here; its hours are not added"),
+      ),
+    ),
+    otherLots: Type.Optional(
+      Type.Array(
+        Type.Object(
+          {
+            deviceId: Hash,
+            lotId: U64,
+            untilAt: orNull(UnixTime),
+            ...HOURS,
+            service: FIGURES.service,
+            waitingSec: FIGURES.waitingSec,
+            ...ABSENCES,
+          },
+          described(
+            "any other lot whose record has a GPU of this page, with its first and last hour and its service there",
+          ),
+        ),
       ),
     ),
   },
@@ -105,15 +149,22 @@ const band = (description: string) =>
 const HostSchema = Type.Object(
   {
     nodeId: U64,
-    downSec: U64,
+    downSec: Type.String({ ...U64, description: "of GPUs while they were in this host, without waits for an auditor" }),
     longestOutageHourCount: Count,
     isDownTogether: Type.Boolean({ description: "it has several GPUs, with the same downtime and longest outage" }),
     gpus: Type.Array(
       Type.Object(
-        { deviceId: Hash, deviceIndex: Count, downSec: U64, hasOutage: Type.Boolean(), isWorst: Type.Boolean() },
+        {
+          deviceId: Hash,
+          deviceIndex: Count,
+          downSec: U64,
+          hasOutage: Type.Boolean(),
+          isWorst: Type.Boolean(),
+          movedToNodeId: Type.Optional(Type.String({ ...U64, description: "its last host, if that is another" })),
+        },
         strict,
       ),
-      { description: "by index, with those that were taken out; at most 256" },
+      { description: "by index, with those that were taken out, and those that moved on after downtime; at most 256" },
     ),
   },
   strict,
@@ -134,7 +185,7 @@ export const RecordSchema = Type.Object(
             description: "not yet read; otherwise a file is missing, or the lot has had too many GPUs",
           }),
         },
-        described("hours that are unknown, which is neither service nor downtime"),
+        described("hours that are unknown, which is neither service nor downtime of any GPU"),
       ),
     ),
     gpuCount: Type.Integer({ ...Count, description: "the GPUs with a row, those that were taken out included" }),
@@ -155,10 +206,31 @@ export const RecordSchema = Type.Object(
         some: band("the other GPUs with an outage"),
         worst: band("GPUs with an outage and more than twice the average downtime"),
       },
-      strict,
+      described("these figures leave out waits for an auditor"),
     ),
     hostCount: Count,
     hosts: Type.Array(HostSchema, { description: "the six with the most downtime, the worst first" }),
+    unassigned: Type.Optional(
+      Type.Object(
+        { owedSec: U64, availableSec: U64, downSec: U64 },
+        described("what the lot's meter shows for the unknown hours that were read; not in `total`"),
+      ),
+    ),
+    unlisted: Type.Optional(
+      Type.Array(
+        Type.Object(
+          { ...HOURS, identityRoot: Hash },
+          described(
+            "hours for which the server lacks a list; they count by the last one that it has, and name no wait",
+          ),
+        ),
+      ),
+    ),
+    olderMonths: Type.Optional(
+      Type.Array(Month, {
+        description: "months that 0.9.0 added, without waits, former hosts and absences, until they are made again",
+      }),
+    ),
   },
   strict,
 );

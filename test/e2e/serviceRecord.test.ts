@@ -9,6 +9,8 @@ import { until } from "../../server/base/until.ts";
 import { identityAnchor } from "../../server/protocol/telemetry/identity.ts";
 import type { LotRecord, RecordRow, RecordRows } from "../../server/schemas/record.ts";
 import type { IdentitySearch } from "../../server/schemas/registry.ts";
+import { gpu as nameGpu } from "../server/collateral/toldRecord.ts";
+import { openRepairs, tellRepairs } from "../server/record/toldRepairs.ts";
 import { runShell } from "../worlds/commands.ts";
 import { lookAt } from "./looking.ts";
 import { theStage, type Stage, type Visitor } from "./stage.ts";
@@ -219,7 +221,13 @@ describe("a lot's service record", function () {
       return { ...row, untilAt: at, load: { ...row.load!, activeSec: null, activeGpuHoursPerMWh: null } };
     };
     const earlierLots = [{ deviceId: put.deviceId, lotId: "4", untilAt: at }];
-    await change(/\/record\/gpus/, ({ items, next }: RecordRows) => ({ items: items.map(changed), next, earlierLots }));
+    const otherLots = earlierLots.map((lot) => ({ ...lot, fromEpoch, toEpoch: fromEpoch, service: put.service }));
+    await change(/\/record\/gpus/, (answer: RecordRows) => ({
+      ...answer,
+      items: answer.items.map(changed),
+      earlierLots,
+      otherLots,
+    }));
     await open(`${OPEN}&anchor=${put.deviceId}`);
     expect(await page.innerText("main")).to.match(/do not add up[^]+Some hours are not known[^]+How hard have they/);
     expect(await page.locator(".answers").innerText()).to.match(/Not known\s+2 days\s+GPUs replaced\s+1/);
@@ -231,6 +239,48 @@ describe("a lot's service record", function () {
     const earlier = await rowOf(put).getByRole("link", { name: "Lot 4" }).getAttribute("href");
     expect(earlier).to.equal(`/audit/search?lot=4&anchor=${put.deviceId}`);
     await lookAt(page, "audit-record-states");
+    expect(visitor.complaints).to.deep.equal([]);
+  });
+
+  it("shows a dead host, waits, a missing list and a GPU's time in another lot, in both languages", async () => {
+    const told = await openRepairs("01-30");
+    const readTold = async () => {
+      await tellRepairs(told);
+      // The third GPU is away for two days. It spends the first in another lot, and is down there for ten hours.
+      const own = told.lot();
+      await told.swap([[1, 3], [2, 3], 4]);
+      await told.attest();
+      await told.regroup([3], { isRetired: true });
+      Object.assign(own, { numbers: [1, 2, 4] });
+      await told.report(10, () => null);
+      await told.report(14);
+      await told.tell("registry", "LotRetired", { lotId: "2" });
+      told.goOnWith(own);
+      await told.report(24);
+      await told.swap([[1, 3], [2, 3], 3]);
+      await told.attest();
+      Object.assign(own, { numbers: [1, 2, 3] });
+      await told.report(48);
+      await told.add();
+      return [await told.readRecord(), await told.readPage()] as const;
+    };
+    const [own, { items, ...rest }] = await readTold().finally(() => told.stop());
+    await page.route(/\/record$/, (route) => route.fulfill({ json: own }));
+    await page.route(/\/record\/gpus/, (route) => {
+      const deviceId = new URL(route.request().url()).searchParams.get("deviceId");
+      const shown = items.filter((row) => (deviceId === null ? row.month === null : row.deviceId === deviceId));
+      return route.fulfill({ json: { ...rest, items: shown } });
+    });
+    await open(OPEN);
+    const [moved, lent] = [1, 3].map((n) => items.find(({ name }) => name === nameGpu(n))!) as [RecordRow, RecordRow];
+    await rowOf(lent).getByRole("button").click();
+    await page.getByText(/It was not in the lot's list from Feb 3, 2026 .+ to Feb 5, 2026/).waitFor();
+    expect(await page.innerText("main")).to.match(/For 4 hours of February 2026, the server lacks a list/);
+    expect(await page.locator(".answers").innerText()).to.match(/Waiting for an auditor\s+4 GPU-hours/);
+    expect(await page.getByRole("group", { name: "Host 1" }).innerText()).to.contain("Since moved to host 3: 2 GPUs");
+    expect(await rowOf(moved).innerText()).to.match(/5 h in host 1\s+2 h awaiting an auditor/);
+    expect(await rowOf(lent).innerText()).to.match(/Away for 48 hours[^]+Lot 2[^]+10 h down there/);
+    await lookAt(page, "audit-record-repairs");
     expect(visitor.complaints).to.deep.equal([]);
   });
 

@@ -4,10 +4,11 @@ import type { Held } from "../../server/actions/shares/prospects.ts";
 import { divideLoss, findLossOn } from "../../server/model/buying.ts";
 import { PRICE_SCALE } from "../../server/model/market.ts";
 import { DAY_SEC, YEAR_SEC } from "../../server/protocol/seconds.ts";
+import { identityAnchor } from "../../server/protocol/telemetry/identity.ts";
 import { emptyMeter } from "../../server/protocol/telemetry/meter.ts";
 import { WAD } from "../../server/protocol/units.ts";
 import { describeRecord, listRows, placeGpus, summarise } from "../../server/readmodel/record/table.ts";
-import { addUp } from "../server/record/lives.ts";
+import { addUp, nameGpu } from "../server/record/lives.ts";
 import { buildPortal, readText, type Drawing, type KeptAnswers } from "./rendering.ts";
 
 // The figures that the Portfolio, the Vault and a service record compute while they are drawn. Their looks are left to test/e2e.
@@ -578,7 +579,7 @@ describe("the figures that a page draws", function () {
     const record = { ...describeRecord(1n, { fromEpoch: 0, toEpoch: 9 }, unknown, summary), ...changes["record"] };
     const gpu = { ...listRows(placed[0]!, gaps, [])[0], ...changes["gpu"] };
     const period = { fromAt: 3 * DAY_SEC, untilAt: 13 * DAY_SEC };
-    return { props: { record, gpu, period, lot: { commissionedAt: "0" }, earlierLots: [] } };
+    return { props: { record, gpu, period, lot: { commissionedAt: "0" }, otherLots: changes["otherLots"] } };
   }
 
   describe("in red", () => {
@@ -665,6 +666,49 @@ describe("the figures that a page draws", function () {
       "| Under load | 1 | Without load, or not measured | 3 |",
     );
     check("are unknown without an hour", { lives: ["?"] }, "worked? | Not known |", "were they? | Not known |");
+    const unassigned = { owedSec: "7200", availableSec: "1800", downSec: "5400" };
+    check(
+      "have the chain's downtime of unknown hours in the availability",
+      { ...partial, record: { unassigned } },
+      "| 75.00% available, by the chain's totals |",
+      "| Down in unknown hours | 1.5 GPU-hours |",
+      "!No GPU was down",
+    );
+    const waiting = { lives: ["wwww", "ww~~"] };
+    check(
+      "name a wait, and blame no host for it",
+      { lives: [...waiting.lives, "wwww"] },
+      "| 83.33% available | All downtime on record was waiting for an auditor",
+      "| Never down, apart from waits | 3 GPUs | Waiting for an auditor | 2 GPU-hours |",
+    );
+    checkHosts(
+      "leave out a wait",
+      waiting,
+      "Waits for an auditor are left out",
+      "| Host 1 | never down, apart from waits | 0 | 0 |",
+    );
+    checkGpu("have a GPU's wait", { lives: ["w~~"] }, "| 1.0 | 2.0 | 2 h awaiting an auditor | None |");
+    const elsewhere = {
+      deviceId: identityAnchor(nameGpu(0)),
+      lotId: "2",
+      fromEpoch: "24",
+      toEpoch: "95",
+      untilAt: "400000",
+    };
+    checkGpu(
+      "have its absences, former hosts and other lots",
+      {
+        gpu: { absentHourCount: 72, formerHosts: [{ nodeId: "7", downSec: "7200" }] },
+        otherLots: [
+          { ...elsewhere, service: { availableSec: "1", downSec: "86400" } },
+          { ...elsewhere, lotId: "3", untilAt: null, service: { availableSec: "0", downSec: "86400" } },
+        ],
+      },
+      "Away for 72 hours",
+      "| 5.0 | 2 h in host 7 |",
+      "| Lot 2 | from Jan 2, 1970 | to Jan 4, 1970 | 24 h down there |",
+      "| still listed there | never in service there |",
+    );
     checkHosts(
       "have each host's downtime",
       {},

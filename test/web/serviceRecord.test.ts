@@ -44,6 +44,19 @@ describe("the page of a service record", () => {
     expect(brief).to.deep.equal(["0", "0.1", "3.5", "18", "1,235"]);
   });
 
+  it("counts no whole day of an absence among a month's days", () => {
+    const absences = [{ fromEpoch: epoch("2026-12-29T12:00Z"), toEpoch: epoch("2027-01-03T05:00Z") }];
+    const gpu = { fromAt: "0", untilAt: null, absences };
+    const counts = ["2026-12", "2027-01", "2027-02"].map((month) => countPartialDays(month, gpu, PERIOD));
+    expect(counts).to.deep.equal([29, 29, undefined]);
+  });
+
+  it("marks no GPU as one of the worst for its waits", () => {
+    const band = { gpuCount: 1, leastDownSec: "7200", mostDownSec: "7200" };
+    const gpus = ["3600", "7200"].map((waitingSec) => ({ ...makeFigures(0, 10_800, null, true), waitingSec }));
+    expect(gpus.map((gpu) => isAmongWorst(gpu, { none: band, some: band, worst: band }))).to.deep.equal([true, false]);
+  });
+
   it("spans whole hours, and nothing without both ends", () => {
     expect(spanEpochs({ fromEpoch: "1", toEpoch: "2" })).to.deep.equal({ fromAt: 3_600, untilAt: 10_800 });
     expect(spanEpochs({ fromEpoch: null, toEpoch: null })).to.equal(undefined);

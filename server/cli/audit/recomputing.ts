@@ -1,5 +1,6 @@
 import { registryClock, type ContractEvent } from "../../audit/registryHistory.ts";
 import { Failure } from "../../base/failure.ts";
+import type { RegistryEvent } from "../../chain/registryFacts.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { monthNameOf } from "../../protocol/calendar.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
@@ -8,14 +9,15 @@ import { addMeter, emptyMeter, subtractMeter, unpackMeter } from "../../protocol
 import type { SignedReading } from "../../protocol/telemetry/publication.ts";
 import type { Report } from "../../protocol/telemetry/report.ts";
 import { epochStartAt } from "../../protocol/units.ts";
+import { STANDING_NAMES, openLists, traceStandings } from "../../readmodel/record/lists.ts";
 import {
   addHour,
   addLater,
-  findRoot,
   indexList,
   openSums,
   type GpuList,
   type GpuSums,
+  type LotHour,
   type LotSums,
 } from "../../readmodel/record/sums.ts";
 import {
@@ -57,12 +59,13 @@ export function startRecomputing({ lotId, events, files, finalEpoch, served }: R
   /** By month: all hours, and those that the server says it knows. */
   const [whole, asServed] = [new Map<string, LotSums>(), new Map<string, LotSums>()];
   let prior = { epoch: 0, meter: emptyMeter(0n) };
-  let known: { root: Hex; list: GpuList | undefined } | undefined;
+  let standIn: { root: Hex; list: GpuList | undefined } | undefined;
 
-  /** A list that nobody publishes leaves its hours unknown. The audit itself refuses that if a reading needs the list. */
-  const readList = (root: Hex, gpuCount: bigint) =>
+  /** Undefined if nobody publishes the list. The audit itself refuses that if a reading needs it. */
+  const readList = (root: Hex) =>
     files
       .file("identities", root, async (lines) => {
+        const { gpuCount } = prior.meter;
         const devices = await parseIdentities(lines, Number(gpuCount));
         const found = namedIdentityRoot(devices, (nodeId) => {
           const keyHash = registry.keyHashOf(nodeId);
@@ -77,6 +80,23 @@ export function startRecomputing({ lotId, events, files, finalEpoch, served }: R
         return undefined;
       });
 
+  const findList = openLists(
+    { roots, standings: traceStandings(roots[0]!, listStandingEvents(events, lotId)) },
+    readList,
+  );
+
+  /** An hour as the server must have counted it. It may lack a list, but not choose one that the lot has not yet had. */
+  const restate = async (hour: LotHour): Promise<LotHour> => {
+    const { epoch, listedAt } = hour;
+    if (countHours(servedGaps, epoch, epoch) > 0) return { ...hour, list: undefined };
+    const stated = served?.unlisted?.find((one) => Number(one.fromEpoch) <= epoch && epoch <= Number(one.toEpoch));
+    const root =
+      stated && roots.find((one) => one.identityRoot === stated.identityRoot && one.fromAt <= listedAt)?.identityRoot;
+    if (root === undefined || root === hour.standIn) return hour;
+    if (standIn?.root !== root) standIn = { root, list: await readList(root) };
+    return { ...hour, list: standIn.list, standIn: root, attested: undefined };
+  };
+
   const tabulate = (months: ReadonlyMap<string, LotSums>, toEpoch: number, given?: LotRecord["gaps"]): Table => {
     const all = [...months.values()];
     const span = all[0] && { fromEpoch: all[0].fromEpoch!, toEpoch };
@@ -89,38 +109,49 @@ export function startRecomputing({ lotId, events, files, finalEpoch, served }: R
     const summary = summarise(placed, growth, all.length + gaps.length);
     const stated = given?.map((gap, at) => ({ ...gap, ...servedGaps[at]! })) ?? gaps;
     return {
-      record: describeRecord(lotId, span, stated, summary),
+      record: describeRecord(lotId, span, stated, summary, all),
       rows: placed.flatMap((gpu) => listRows(gpu, gaps, parts)),
     };
   };
 
   return {
     async addReport({ epoch, meters }: Report, readings: readonly SignedReading[]): Promise<void> {
-      const [words, root] = [meters.find((one) => one.lotId === lotId), findRoot(roots, epoch)];
+      const words = meters.find((one) => one.lotId === lotId);
       const before = prior;
       prior = { epoch: Number(epoch), meter: words === undefined ? emptyMeter(0n) : unpackMeter(words) };
-      if (words === undefined || root === undefined || epoch > lastEpoch) return;
-      if (known?.root !== root.identityRoot)
-        known = { root: root.identityRoot, list: await readList(root.identityRoot, prior.meter.gpuCount) };
+      const list = words === undefined || epoch > lastEpoch ? undefined : await findList(epoch);
+      if (list === undefined) return;
       const devices = readings.flatMap(({ reading }) => (reading.lotId === lotId ? reading.devices : []));
       const hour = {
         epoch: prior.epoch,
         priorEpoch: before.epoch,
         growth: subtractMeter(prior.meter, before.meter),
-        listedAt: Number(root.fromAt),
-        list: known.list,
+        ...list,
         rows: new Map(devices.map((device) => [device.deviceId, device])),
       };
       const month = monthNameOf(epochStartAt(epoch));
       const sumsIn = (months: Map<string, LotSums>) => months.get(month) ?? months.set(month, openSums()).get(month)!;
       addHour(sumsIn(whole), hour);
-      const isKnown = countHours(servedGaps, hour.epoch, hour.epoch) === 0;
-      if (hour.epoch <= servedEpoch) addHour(sumsIn(asServed), isKnown ? hour : { ...hour, list: undefined });
+      if (hour.epoch <= servedEpoch) addHour(sumsIn(asServed), await restate(hour));
     },
     tabulateWhole: () => tabulate(whole, lastEpoch),
-    /** What the server must say, given the hours that it calls unknown. */
+    /** What the server must say, given the hours that it calls unknown or unlisted. */
     tabulateAsServed: () => tabulate(asServed, servedEpoch, served?.gaps),
   };
+}
+
+/** In the form in which a server stores them. */
+function listStandingEvents(events: readonly ContractEvent[], lotId: bigint): RegistryEvent[] {
+  const names: readonly string[] = STANDING_NAMES;
+  return events
+    .filter(({ contract, name, args }) => contract === "registry" && names.includes(name) && args["lotId"] === lotId)
+    .map(({ name, args, blockAt }) => {
+      const texts = Object.entries(args).map(([field, value]) => [
+        field,
+        typeof value === "bigint" ? String(value) : value,
+      ]);
+      return { time: blockAt, name, args: Object.fromEntries(texts) as unknown } as RegistryEvent;
+    });
 }
 
 function listRoots(events: readonly ContractEvent[], lotId: bigint): RootRow[] {

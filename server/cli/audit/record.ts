@@ -36,6 +36,23 @@ const FROM_LISTS = [
   "replacedCount",
   "hostCount",
   "hosts",
+  "formerHosts",
+  "absentHourCount",
+  "absences",
+  "unassigned",
+];
+
+/** The fields, at any depth, that a month of 0.9.0 has otherwise or not at all. */
+const FROM_DETAILS = [
+  "longestOutage",
+  "waitingSec",
+  "formerHosts",
+  "absentHourCount",
+  "absences",
+  "downtime",
+  "hostCount",
+  "hosts",
+  "unlisted",
 ];
 
 export interface Table {
@@ -74,7 +91,7 @@ export async function fetchRecord(portal: string, lotId: bigint): Promise<Table 
 
 /** Reports the months first, because they say most exactly where a record is false. */
 export function compareRecords(own: Table, served: Table, onDifference: OnDifference): void {
-  const { lotId, total } = served.record;
+  const { lotId, total, olderMonths = [] } = served.record;
   const differs = (subject: string, expected: unknown, found: unknown) => {
     const [one, other] = [expected, found].map((value) =>
       printable(JSON.stringify(value ?? null).replaceAll('"', "")).slice(0, 200),
@@ -89,8 +106,11 @@ export function compareRecords(own: Table, served: Table, onDifference: OnDiffer
   };
   // A server without the lists of its unknown hours cannot know which GPUs the lot had then.
   const isWhole = total.unknownHourCount === 0;
-  const isCompared = (name: string) => isWhole || !FROM_LISTS.includes(name);
-  const columns = columnsOf(RecordRowSchema).filter(([name]) => isCompared(name!));
+  const isCompared = (path: readonly string[]) =>
+    path[0] !== "olderMonths" &&
+    (isWhole || !FROM_LISTS.includes(path[0]!)) &&
+    (olderMonths.length === 0 || !path.some((name) => FROM_DETAILS.includes(name)));
+  const columns = columnsOf(RecordRowSchema).filter(isCompared);
   const known = ({ rows }: Table) => rows.filter(({ service }) => isWhole || service !== null);
   const nameRow = ({ name, month }: RecordRow) => `GPU ${name.slice(0, 80)}, ${month ?? "all months"}`;
   const found = Map.groupBy(known(served), nameRow);
@@ -101,42 +121,62 @@ export function compareRecords(own: Table, served: Table, onDifference: OnDiffer
     else differs(nameRow(row), "1 row", `${same.length} rows`);
   }
   for (const name of found.keys()) differs(name, "no row", "a row");
-  compare(
-    "summary",
-    columnsOf(RecordSchema).filter(([name]) => isCompared(name!)),
-    own.record,
-    served.record,
-  );
+  compare("summary", columnsOf(RecordSchema).filter(isCompared), own.record, served.record);
+}
+
+/** How far a record goes, and what it lacks. */
+interface Extent {
+  readonly toEpoch: string | null;
+  readonly unknownHourCount: number;
+  /** The downtime that the lot's meter shows in the unknown hours. */
+  readonly unassignedDownSec?: string;
+  /** The hours that were counted by another list than their own. */
+  readonly unlistedHourCount?: number;
+  readonly olderMonthCount?: number;
 }
 
 /** What an audit did with a lot's record. */
-export interface RecordResult {
+export interface RecordResult extends Extent {
   readonly rowCount: number;
-  readonly toEpoch: string | null;
-  readonly unknownHourCount: number;
-  /** How far the server's record goes, and what it lacks. Null without a server that has one. */
-  readonly served: { readonly toEpoch: string | null; readonly unknownHourCount: number } | null;
+  /** Null without a server that has a record. */
+  readonly served: Extent | null;
 }
 
-export function describeExtent({ toEpoch, total }: LotRecord) {
-  return { toEpoch, unknownHourCount: total.unknownHourCount };
+export function describeExtent({ toEpoch, total, unassigned, unlisted, olderMonths }: LotRecord): Extent {
+  const unlistedHourCount = unlisted?.reduce(
+    (sum, one) => sum + Math.max(0, Number(one.toEpoch) + 1 - Number(one.fromEpoch)),
+    0,
+  );
+  return {
+    toEpoch,
+    unknownHourCount: total.unknownHourCount,
+    ...(unassigned && { unassignedDownSec: unassigned.downSec }),
+    ...(unlistedHourCount !== undefined && { unlistedHourCount }),
+    ...(olderMonths && { olderMonthCount: olderMonths.length }),
+  };
 }
 
 export function recordLines(result: RecordResult | null | undefined): string[] {
   if (result === undefined) return [];
   if (result === null)
     return ["service record: not saved, because the audit found differences in the chain or its files"];
-  const describe = ({ toEpoch, unknownHourCount }: NonNullable<RecordResult["served"]>) =>
-    toEpoch === null ? "no Final day" : `up to epoch ${toEpoch}, ${unknownHourCount} hours unknown`;
+  const describe = ({ toEpoch, unknownHourCount, unlistedHourCount }: Extent) => {
+    const unlisted = unlistedHourCount === undefined ? "" : `, ${unlistedHourCount} counted by the last published list`;
+    return toEpoch === null ? "no Final day" : `up to epoch ${toEpoch}, ${unknownHourCount} hours unknown${unlisted}`;
+  };
+  const { served, unassignedDownSec = "0" } = result;
   return [
     `service record: saved ${result.rowCount} rows (${describe(result)})`,
-    result.served === null
+    unassignedDownSec !== "0" &&
+      `in the unknown hours, the lot's meter shows ${unassignedDownSec} GPU-seconds of downtime that no row has`,
+    served === null
       ? "it was compared with no server's record; for that, give --api a portal that has one"
-      : `it was compared with the hours that the server's record has (${describe(result.served)})`,
-    ...(result.served !== null && result.served.unknownHourCount > 0
-      ? ["because of its unknown hours, the server's hosts and replacements were not compared"]
-      : []),
-  ];
+      : `it was compared with the hours that the server's record has (${describe(served)})`,
+    (served?.unknownHourCount ?? 0) > 0 &&
+      "because of its unknown hours, the server's hosts and replacements were not compared",
+    (served?.olderMonthCount ?? 0) > 0 &&
+      "because it has months of version 0.9.0, the server's outages, waits, hosts and absences were not compared",
+  ].filter((line) => line !== false);
 }
 
 /** Makes the file before `work`, which takes long. The file is removed unless `work` saves rows in it. */

@@ -3,12 +3,23 @@ import { randomInt } from "node:crypto";
 import { messageOf } from "../../base/failure.ts";
 import { epochEndAt } from "../../protocol/units.ts";
 import type { ArchivePlace } from "../../store/archive/archive.ts";
+import type { Db } from "../../store/db.ts";
 import type { Store } from "../../store/store.ts";
 import { viewsOf } from "../views.ts";
 import { findHour, planLots, type PlannedLot } from "./plan.ts";
 import { openHourReader } from "./reading.ts";
-import { limitRows, markFull, readLots, writeMonth, writeSpans, type MonthChange, type StoredLot } from "./stored.ts";
-import { splitByMonth, type MonthHours } from "./table.ts";
+import {
+  limitRows,
+  markFull,
+  markLost,
+  readLots,
+  writeMonth,
+  writeSpans,
+  type StoredLot,
+  type StoredMonth,
+} from "./stored.ts";
+import type { Hours, LotSums, UnlistedHours } from "./sums.ts";
+import { countHours, splitByMonth, type MonthHours } from "./table.ts";
 
 // Brings the stored service record up to the last Final day. All progress is in the database, so a run can end anywhere.
 
@@ -23,7 +34,7 @@ interface Task extends MonthHours {
 export interface Added {
   /** Whether nothing is left that a later run could add to the same days. */
   readonly isWhole: boolean;
-  /** The first reason for unknown hours, and the lots that could not be stored. */
+  /** The first missing file, and the lots that could not be stored. */
   readonly troubles: readonly string[];
 }
 
@@ -31,7 +42,11 @@ export async function addFinalDays(store: Pick<Store, "db" | "transaction">, pla
   const view = viewsOf(store);
   const failed = new Map<bigint, string>();
   let missing: string | undefined;
-  const readHours = openHourReader(view, place, (reason) => (missing ??= `some hours are unknown: ${reason}`));
+  const readHours = openHourReader(
+    view,
+    place,
+    (reason) => (missing ??= `some hours cannot be read in full: ${reason}`),
+  );
 
   const readPlan = async (): Promise<Lot[]> => {
     const planned = await view(planLots);
@@ -40,92 +55,137 @@ export async function addFinalDays(store: Pick<Store, "db" | "transaction">, pla
     return planned.map((lot) => ({ ...stored.get(lot.lotId)!, ...lot })).filter(({ lotId }) => !failed.has(lotId));
   };
 
-  /** A rollback changes the hash of a month's last hour. An event that was found late changes the number of lists. */
+  /** A rollback changes the hash of a month's last hour. An event that was found late changes the number of lists or standings. */
   const openMarks = () => {
     const hashes = new Map<number, string | undefined>();
-    return async ({ roots }: Lot, epoch: number) => {
+    return async ({ roots, standings }: Lot, epoch: number) => {
       if (!hashes.has(epoch)) hashes.set(epoch, (await view((now) => findHour(now, BigInt(epoch))))?.reportHash);
-      return `${hashes.get(epoch)} ${roots.filter(({ fromAt }) => fromAt <= epochEndAt(BigInt(epoch))).length}`;
+      const isPast = ({ fromAt }: { fromAt: bigint }) => fromAt <= epochEndAt(BigInt(epoch));
+      return `${hashes.get(epoch)} ${roots.filter(isPast).length} ${standings.filter(isPast).length}`;
     };
   };
 
-  const write = (lot: Lot, change: MonthChange) =>
+  const write = (lot: Lot, change: (tx: Db) => Promise<void>) =>
     store
-      .transaction((tx) => writeMonth(tx, lot, change))
+      .transaction(change)
       .catch((error: unknown) => void failed.set(lot.lotId, `lot ${lot.lotId}: ${messageOf(error)}`));
 
-  /** Tries the ends of each gap and one hour in it. If a file has come, its month is made again. */
-  const findFillable = async (lots: readonly Lot[]): Promise<Set<string>> => {
-    const fillable = new Set<string>();
+  /** The months of 0.9.0 and those for which a file has come, unless one is still missing that they were made from. */
+  const findOutdated = async (lots: readonly Lot[]): Promise<Set<string>> => {
+    const [outdated, barred] = [new Set<string>(), new Set<string>()];
     const luck = randomInt(2 ** 32);
-    const probes = lots.flatMap((lot) =>
-      Object.entries(lot.isFull ? {} : lot.months).flatMap(([month, { gaps }]) =>
-        gaps
-          .flatMap(({ fromEpoch, toEpoch }) => [
-            ...new Set([fromEpoch, toEpoch, fromEpoch + (luck % (toEpoch + 1 - fromEpoch))]),
-          ])
-          .map((epoch) => ({ lot, month, fromEpoch: epoch, toEpoch: epoch })),
-      ),
-    );
+    const probes: (Task & { standIn?: string | undefined; isLost?: true })[] = [];
+    for (const lot of lots.filter(({ isFull }) => !isFull))
+      for (const [month, { gaps, unlisted = [], isDetailed, lostEpoch }] of Object.entries(lot.months)) {
+        const at = (epoch: number) => ({ lot, month, fromEpoch: epoch, toEpoch: epoch });
+        if (isDetailed !== true) outdated.add(nameMonth({ lot, month }));
+        if (lostEpoch !== undefined) probes.push({ ...at(lostEpoch), isLost: true });
+        // The ends of each range are tried, and one hour in it.
+        const ranges: (Hours & Partial<UnlistedHours>)[] = [...gaps, ...unlisted];
+        for (const { fromEpoch, toEpoch, identityRoot } of ranges)
+          for (const epoch of new Set([fromEpoch, toEpoch, fromEpoch + (luck % (toEpoch + 1 - fromEpoch))]))
+            probes.push({ ...at(epoch), standIn: identityRoot });
+      }
     for (const group of groupTasks(probes)) {
-      const open = group.filter(({ lot, month }) => !fillable.has(`${lot.lotId} ${month}`)).map(({ lot }) => lot);
+      const open = group.filter((probe) => probe.isLost ?? !outdated.has(nameMonth(probe)));
       if (open.length === 0) continue;
-      for (const [lotId, { gaps }] of await readHours(open, group[0]!))
-        if (gaps.length === 0) fillable.add(`${lotId} ${group[0]!.month}`);
+      const read = await readHours(
+        open.map(({ lot }) => lot),
+        open[0]!,
+      );
+      for (const probe of open) {
+        const sums = read.get(probe.lot.lotId);
+        if (sums === undefined) continue;
+        const isAsBefore = probe.standIn !== undefined && probe.standIn === sums.unlisted[0]?.identityRoot;
+        if (findLostEpoch(probe.lot.months[probe.month]!, sums) !== undefined) barred.add(nameMonth(probe));
+        else if (!probe.isLost && sums.gaps.length === 0 && !isAsBefore) outdated.add(nameMonth(probe));
+      }
     }
-    return fillable;
+    return new Set([...outdated].filter((name) => !barred.has(name)));
   };
 
-  const fillable = await findFillable(await readPlan());
+  const outdated = await findOutdated(await readPlan());
   for (;;) {
     const [lots, markOf] = [await readPlan(), openMarks()];
     let hasDropped = false;
     for (const lot of lots)
       for (const [month, { toEpoch, mark }] of Object.entries(lot.months)) {
-        const isStanding = lot.fromEpoch <= toEpoch && toEpoch <= lot.toEpoch && mark === (await markOf(lot, toEpoch));
-        if (!fillable.delete(`${lot.lotId} ${month}`) && isStanding) continue;
-        await write(lot, { month });
+        // A mark of 0.9.0 lacks the last part.
+        const isInSpan = lot.fromEpoch <= toEpoch && toEpoch <= lot.toEpoch;
+        if (isInSpan && `${await markOf(lot, toEpoch)} `.startsWith(`${mark} `)) continue;
+        await write(lot, (tx) => writeMonth(tx, lot, { month }));
+        outdated.delete(nameMonth({ lot, month }));
         hasDropped = true;
         break; // the lot has changed, and must be read again
       }
     if (hasDropped) continue;
 
     // One month at a time and the newest first, so that no new day waits for years of the past.
-    const tasks = lots.flatMap(findNewestTask);
+    const added = lots.flatMap(findNewestTask);
+    const isAnew = added.length === 0;
+    const tasks = isAnew ? lots.flatMap(listMonths).filter((task) => outdated.has(nameMonth(task))) : added;
     const month = tasks.reduce((newest, task) => (task.month > newest ? task.month : newest), "");
     if (tasks.length === 0) {
-      const hasGaps = lots.some(({ months }) => Object.values(months).some(({ gaps }) => gaps.length > 0));
-      const troubles = [...(hasGaps && missing !== undefined ? [missing] : []), ...failed.values()];
-      return { isWhole: !hasGaps && failed.size === 0, troubles };
+      const isOpen = lots.some((lot) => Object.values(lot.months).some(lacksFiles));
+      const troubles = [...(isOpen && missing !== undefined ? [missing] : []), ...failed.values()];
+      return { isWhole: !isOpen && failed.size === 0, troubles };
     }
     for (const group of groupTasks(tasks.filter((task) => task.month === month))) {
-      const marks = [];
+      const marks: string[] = [];
       // The marks come first: a rollback during the reading then shows in the next round.
       for (const { lot, toEpoch } of group) marks.push(await markOf(lot, toEpoch));
       const fitting = group.map(({ lot }) => lot).filter(({ gpuCount }) => gpuCount <= limitRows(gpuCount));
       const read = await readHours(fitting, group[0]!);
       for (const [at, { lot, toEpoch }] of group.entries()) {
         const sums = read.get(lot.lotId);
+        if (isAnew) outdated.delete(nameMonth({ lot, month }));
+        const lostEpoch = isAnew && sums !== undefined ? findLostEpoch(lot.months[month]!, sums) : undefined;
         if (sums === undefined) await markFull(store.db, lot.lotId);
-        else await write(lot, { month, added: { ...sums, toEpoch, mark: marks[at]! } });
+        else if (lostEpoch !== undefined) await write(lot, (tx) => markLost(tx, lot, month, lostEpoch));
+        else
+          await write(lot, (tx) =>
+            writeMonth(tx, lot, { month, added: { ...sums, toEpoch, mark: marks[at]! }, isAnew }),
+          );
       }
     }
   }
 }
 
+function nameMonth({ lot, month }: Pick<Task, "lot" | "month">): string {
+  return `${lot.lotId} ${month}`;
+}
+
+function lacksFiles({ gaps, unlisted = [], lostEpoch }: StoredMonth): boolean {
+  return gaps.length + unlisted.length > 0 || lostEpoch !== undefined;
+}
+
+/** An hour of which these sums know less than the stored month. */
+function findLostEpoch(stored: StoredMonth, { gaps, unlisted }: LotSums): number | undefined {
+  const findOutside = (ranges: readonly Hours[], others: readonly Hours[]) => {
+    for (const { fromEpoch, toEpoch } of ranges)
+      for (let epoch = fromEpoch; epoch <= toEpoch; epoch++) if (countHours(others, epoch, epoch) === 0) return epoch;
+    return undefined;
+  };
+  return findOutside(gaps, stored.gaps) ?? findOutside(unlisted, [...stored.gaps, ...(stored.unlisted ?? [])]);
+}
+
+function listMonths(lot: Lot): Task[] {
+  return lot.isFull ? [] : splitByMonth(lot).map((hours) => ({ ...hours, lot }));
+}
+
 function findNewestTask(lot: Lot): Task[] {
-  const rests = splitByMonth(lot).map((hours) => {
-    const stored = lot.months[hours.month];
-    return { ...hours, lot, fromEpoch: stored === undefined ? hours.fromEpoch : stored.toEpoch + 1 };
+  const rests = listMonths(lot).map((task) => {
+    const stored = lot.months[task.month];
+    return stored === undefined ? task : { ...task, fromEpoch: stored.toEpoch + 1 };
   });
-  return lot.isFull ? [] : rests.filter(({ fromEpoch, toEpoch }) => fromEpoch <= toEpoch).slice(-1);
+  return rests.filter(({ fromEpoch, toEpoch }) => fromEpoch <= toEpoch).slice(-1);
 }
 
 /** Lots that need the same hours share one pass over the readings, as far as memory allows. Small ones come first. */
-function groupTasks(tasks: readonly Task[]): Task[][] {
+function groupTasks<T extends Task>(tasks: readonly T[]): T[][] {
   const sorted = tasks.toSorted((a, b) => Number(a.lot.gpuCount - b.lot.gpuCount));
   return [...Map.groupBy(sorted, ({ fromEpoch, toEpoch }) => `${fromEpoch} ${toEpoch}`).values()].flatMap((same) => {
-    const groups: Task[][] = [];
+    const groups: T[][] = [];
     let roomCount = 0;
     for (const task of same) {
       if (task.lot.gpuCount > roomCount) [groups[groups.length], roomCount] = [[], GROUP_GPU_COUNT];

@@ -1,12 +1,24 @@
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import type { Hex } from "../../protocol/bytes.ts";
+import { HOUR_SEC } from "../../protocol/seconds.ts";
 import { emptyMeter } from "../../protocol/telemetry/meter.ts";
 import { RECORD_SORTS, type LotRecord, type RecordQuery, type RecordRows } from "../../schemas/record.ts";
 import { bytes } from "../../store/queries.ts";
 import { lotAt } from "../registry/lots.ts";
 import { decodeSums, readLots, readMonthSums, type StoredLot } from "./stored.ts";
-import { describeRecord, listRows, splitByMonth, summarise, type MonthSums } from "./table.ts";
+import type { GpuSums, Hours } from "./sums.ts";
+import {
+  describeAbsences,
+  describeFigures,
+  describeHours,
+  describeRecord,
+  listRows,
+  splitByMonth,
+  summarise,
+  type MonthSums,
+  type RecordedGpu,
+} from "./table.ts";
 
 // Answers from the stored service record. No reading is opened for a request.
 
@@ -18,7 +30,18 @@ export async function readRecord(view: View, lotId: bigint): Promise<LotRecord |
   const [lot] = await readLots(view.db, lotId);
   if (lot === undefined && (await lotAt(view, lotId)) === undefined) return undefined;
   const { span, gaps } = lot === undefined ? { span: undefined, gaps: [] } : surveyMonths(lot);
-  return describeRecord(lotId, span, gaps, lot?.summary ?? summarise([], emptyMeter(0n), 0));
+  const months = lot?.months ?? {};
+  const record = describeRecord(
+    lotId,
+    span,
+    gaps,
+    lot?.summary ?? summarise([], emptyMeter(0n), 0),
+    Object.values(months),
+  );
+  const olderMonths = Object.keys(months)
+    .filter((month) => months[month]!.isDetailed !== true)
+    .sort();
+  return { ...record, ...(olderMonths.length > 0 && { olderMonths }) };
 }
 
 export async function readRecordRows(view: View, lotId: bigint, query: RecordQuery): Promise<RecordRows | undefined> {
@@ -50,7 +73,7 @@ export async function readRecordRows(view: View, lotId: bigint, query: RecordQue
   return {
     items: gpus.flatMap((gpu) => listRows(gpu, gaps, read)),
     next: rows.length > limit ? String(offset + limit) : null,
-    earlierLots: await readEarlierLots(view, lotId, deviceIds),
+    ...(await readOtherLots(view, lot, gpus)),
   };
 }
 
@@ -67,15 +90,43 @@ function surveyMonths({ fromEpoch, toEpoch, months, isFull }: StoredLot) {
   return { span: all.length === 0 ? undefined : { fromEpoch: firstEpoch, toEpoch }, gaps };
 }
 
-async function readEarlierLots({ db }: View, lotId: bigint, deviceIds: readonly Hex[]) {
+/** A GPU's first and last hour in a lot. For a month of 0.9.0, they follow from the times of the lists. */
+function findHours({ stay, fromAt }: GpuSums, untilAt: bigint | null, lot: Hours): Hours {
+  const findEpoch = (at: number) => Math.ceil(at / HOUR_SEC) - 1;
+  return {
+    fromEpoch: stay.fromEpoch ?? Math.max(lot.fromEpoch, findEpoch(fromAt)),
+    toEpoch: stay.toEpoch ?? Math.min(lot.toEpoch, untilAt === null ? Infinity : findEpoch(Number(untilAt)) - 1),
+  };
+}
+
+/** The other lots whose records have these GPUs, the newest stay first. */
+async function readOtherLots(
+  { db }: View,
+  lot: StoredLot,
+  gpus: readonly RecordedGpu[],
+): Promise<Pick<RecordRows, "earlierLots" | "otherLots">> {
   const retired = eventSql("registry", "LotRetired", "e");
-  const { rows } = await db.query<RecordRows["earlierLots"][number]>(
-    `select own.device_id "deviceId", other.lot_id::text "lotId",
-       coalesce(other.until_at, (select b.time from events e join blocks b on b.number = e.block
-         where ${retired.is} and ${retired.text("lotId")} = other.lot_id::text))::text "untilAt"
-     from gpu_records own join gpu_records other on other.device_id = own.device_id and other.from_at < own.from_at
-     where own.lot_id = $1 and own.device_id = any($2::bytea[]) order by other.from_at desc, own.device_id`,
-    [lotId, deviceIds.map(bytes)],
+  const { rows } = await db.query<Hours & { deviceId: Hex; lotId: string; untilAt: bigint | null; sums: string }>(
+    `select g.device_id "deviceId", lot_id::text "lotId", g.sums, l.from_epoch::int4 "fromEpoch", l.to_epoch::int4 "toEpoch",
+       coalesce(g.until_at, (select b.time from events e join blocks b on b.number = e.block
+         where ${retired.is} and ${retired.text("lotId")} = g.lot_id::text)) "untilAt"
+     from gpu_records g join lot_records l using (lot_id)
+     where lot_id <> $1 and g.device_id = any($2::bytea[]) order by g.device_id, g.lot_id`,
+    [lot.lotId, gpus.map(({ deviceId }) => bytes(deviceId))],
   );
-  return rows;
+  const lastEpochs = new Map(gpus.map((gpu) => [gpu.deviceId, findHours(gpu.sums, gpu.untilAt, lot).toEpoch]));
+  const others = rows
+    .map(({ deviceId, lotId, untilAt, ...row }) => {
+      const sums = decodeSums(row.sums);
+      const place = { deviceId, lotId, untilAt: untilAt === null ? null : String(untilAt) };
+      return { place, sums, hours: findHours(sums, untilAt, row) };
+    })
+    .sort((a, b) => b.hours.fromEpoch - a.hours.fromEpoch);
+  const otherLots = others.map(({ place, sums, hours }) => {
+    const { service, waitingSec } = describeFigures(sums);
+    const waits = waitingSec !== undefined && { waitingSec };
+    return { ...place, ...describeHours(hours), service, ...waits, ...describeAbsences(sums.stay, []) };
+  });
+  const earlier = others.filter(({ place, hours }) => hours.fromEpoch <= lastEpochs.get(place.deviceId)!);
+  return { earlierLots: earlier.map(({ place }) => place), ...(otherLots.length > 0 && { otherLots }) };
 }

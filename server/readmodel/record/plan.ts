@@ -1,8 +1,11 @@
+import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
+import type { RegistryEvent } from "../../chain/registryFacts.ts";
 import { epochOf } from "../../protocol/units.ts";
 import { rootsOf } from "../registry/identities.ts";
 import { filedHours, newestEpochs, type FiledHour } from "../telemetry/epochs.ts";
 import { firstReported, metersIn, reportsUpTo } from "../telemetry/telemetry.ts";
+import { STANDING_NAMES, traceStandings } from "./lists.ts";
 import type { ListedLot } from "./reading.ts";
 import type { Hours } from "./sums.ts";
 import { findLastDayEnd, findLastEpoch, splitByMonth } from "./table.ts";
@@ -29,7 +32,7 @@ export async function planLots(view: View): Promise<PlannedLot[]> {
   const [firstEpoch, last] = [await firstReported(view), await findLastHour(view)];
   if (firstEpoch === null || last === undefined) return [];
   const rootsByLot = Map.groupBy(await rootsOf(view), ({ lotId }) => String(lotId));
-  const lots = new Map<string, PlannedLot>();
+  const lots = new Map<string, Omit<PlannedLot, "standings">>();
   for (const month of splitByMonth({ fromEpoch: Number(firstEpoch), toEpoch: Number(last.epoch) })) {
     const [report] = await reportsUpTo(view, [BigInt(month.toEpoch)]);
     for (const [id, { gpuCount }] of metersIn(report!)) {
@@ -39,5 +42,16 @@ export async function planLots(view: View): Promise<PlannedLot[]> {
       lots.set(id, { lotId: BigInt(id), gpuCount, roots, fromEpoch, toEpoch: findLastEpoch(roots, last.epoch) });
     }
   }
-  return [...lots.values()];
+  const events = await readStandingEvents(view, [...lots.keys()]);
+  return [...lots].map(([id, lot]) => ({ ...lot, standings: traceStandings(lot.roots[0]!, events.get(id) ?? []) }));
+}
+
+async function readStandingEvents({ db }: View, lotIds: readonly string[]) {
+  const changed = eventSql("registry", STANDING_NAMES, "e");
+  const { rows } = await db.query<RegistryEvent & { id: string }>(
+    `select ${changed.text("lotId")} id, b.time, e.name, e.args from events e join blocks b on b.number = e.block
+     where ${changed.is} and ${changed.text("lotId")} = any ($1::text[]) order by e.block, e.log_index`,
+    [lotIds],
+  );
+  return Map.groupBy(rows, ({ id }) => id);
 }

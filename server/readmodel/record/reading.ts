@@ -3,29 +3,33 @@ import { LRUCache } from "lru-cache";
 import { codeOf, messageOf } from "../../base/failure.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { parseIdentities } from "../../protocol/telemetry/identityTree.ts";
-import { emptyMeter, subtractMeter } from "../../protocol/telemetry/meter.ts";
+import { emptyMeter, subtractMeter, type Meter } from "../../protocol/telemetry/meter.ts";
 import { openArchive, type ArchivePlace } from "../../store/archive/archive.ts";
 import { filesIn } from "../../store/files.ts";
 import { readingsOf } from "../collateral/tally.ts";
 import type { Row } from "../collateral/use.ts";
-import type { RootRow } from "../registry/boardSearch.ts";
 import { filedHours, type FiledHour } from "../telemetry/epochs.ts";
 import { metersIn, reportsUpTo } from "../telemetry/telemetry.ts";
 import type { InView } from "../views.ts";
+import { openLists, type LotHistory } from "./lists.ts";
 import { limitRows } from "./stored.ts";
-import { addHour, findRoot, indexList, openSums, type GpuList, type Hours, type LotSums } from "./sums.ts";
+import { addHour, indexList, openSums, type GpuList, type Hours, type LotSums } from "./sums.ts";
 
 // Reads hours for the service record: the meters from the events, the lists and readings from the files or the archive.
 
-export interface ListedLot {
+export interface ListedLot extends LotHistory {
   readonly lotId: bigint;
   readonly gpuCount: bigint;
-  readonly roots: readonly RootRow[];
 }
 
 const KEPT_GPU_COUNT = 300_000;
 
-/** `onMissing` hears why hours are unknown. */
+/** Whether a meter shows that no GPU had a reading. Such an hour needs no file. */
+function isDark({ reportingCount, availableGpuSec, curtailedGpuSec }: Meter): boolean {
+  return reportingCount + availableGpuSec + curtailedGpuSec === 0n;
+}
+
+/** `onMissing` hears why a list or an hour's readings cannot be read. */
 export function openHourReader(view: InView, place: ArchivePlace, onMissing: (reason: string) => void) {
   const [files, archive] = [filesIn(place.filesFolder), openArchive(place)];
   const lists = new LRUCache<string, { list: GpuList | undefined }>({ maxSize: KEPT_GPU_COUNT });
@@ -65,23 +69,25 @@ export function openHourReader(view: InView, place: ArchivePlace, onMissing: (re
       const [report] = await view((now) => reportsUpTo(now, [epoch]));
       return { epoch: Number(report!.epoch), meters: metersIn(report!, lotIds) };
     };
+    const listed = lots.map((lot) => ({ ...lot, findList: openLists(lot, (root) => readList(root, lot.gpuCount)) }));
     let prior = await readReport(BigInt(fromEpoch - 1));
     for (const hour of await view((now) => filedHours(now, BigInt(fromEpoch), BigInt(toEpoch)))) {
       if (hour.dataHash === null) continue; // skipped
       const report = await readReport(hour.epoch);
       const named = [];
-      for (const { lotId, gpuCount, roots } of lots) {
-        const [id, root] = [String(lotId), findRoot(roots, hour.epoch)];
+      for (const { lotId, gpuCount, findList } of listed) {
+        const id = String(lotId);
         const meter = report.meters.get(id);
-        if (meter === undefined || root === undefined || !sums.has(lotId)) continue;
+        if (meter === undefined || !sums.has(lotId)) continue;
         const growth = subtractMeter(meter, prior.meters.get(id) ?? emptyMeter(gpuCount));
-        const list = await readList(root.identityRoot, gpuCount);
-        named.push({ id, lotId, gpuCount, growth, list, listedAt: Number(root.fromAt) });
+        const list = await findList(hour.epoch);
+        if (list !== undefined) named.push({ id, lotId, gpuCount, growth, ...list });
       }
-      const wanted = named.filter(({ list }) => list !== undefined).map(({ id }) => id);
-      const rows = await readRows(hour, wanted).catch(giveUp);
+      const wanted = named.filter(({ list, growth }) => list !== undefined && !isDark(growth)).map(({ id }) => id);
+      const read = await readRows(hour, wanted).catch(giveUp);
       for (const { id, lotId, gpuCount, ...own } of named) {
-        addHour(sums.get(lotId)!, { ...own, epoch: report.epoch, priorEpoch: prior.epoch, rows: rows?.get(id) });
+        const rows = isDark(own.growth) ? new Map<string, Row>() : read?.get(id);
+        addHour(sums.get(lotId)!, { ...own, epoch: report.epoch, priorEpoch: prior.epoch, rows });
         if (sums.get(lotId)!.gpus.size > limitRows(gpuCount)) sums.delete(lotId);
       }
       prior = report;

@@ -4,9 +4,21 @@ import { COUNTERS, addMeter, emptyMeter, type Meter } from "../../protocol/telem
 import { RECORD_SORTS } from "../../schemas/record.ts";
 import type { Db } from "../../store/db.ts";
 import { bytes } from "../../store/queries.ts";
-import { NO_USE } from "../collateral/use.ts";
+import { NO_USE, downSecOf } from "../collateral/use.ts";
 import type { RootRow } from "../registry/boardSearch.ts";
-import { addGap, addLater, type GpuSums, type Hours, type LotSums } from "./sums.ts";
+import {
+  NONE_UNASSIGNED,
+  addHours,
+  addLater,
+  addUnassigned,
+  type GpuSums,
+  type HostSums,
+  type Hours,
+  type LotSums,
+  type Stay,
+  type Unassigned,
+  type UnlistedHours,
+} from "./sums.ts";
 import { placeGpus, rankGpu, summarise, type Summary } from "./table.ts";
 
 // The tables of the service record. One transaction changes a lot's month, its GPUs' totals and its summary.
@@ -20,6 +32,12 @@ export interface StoredMonth {
   readonly toEpoch: number;
   readonly mark: string;
   readonly gaps: readonly Hours[];
+  readonly unassigned?: Unassigned;
+  readonly unlisted?: readonly UnlistedHours[];
+  /** False or missing if 0.9.0 added some of its hours. That version knew no waits, former hosts or absences. */
+  readonly isDetailed?: boolean;
+  /** An hour that it has, but whose files were missing when it was to be made again. */
+  readonly lostEpoch?: number | undefined;
   /** The growth of the meter's `COUNTERS`. */
   readonly growth: readonly string[];
 }
@@ -35,6 +53,8 @@ export interface StoredLot extends Hours {
 export interface MonthChange {
   readonly month: string;
   readonly added?: LotSums & Pick<StoredMonth, "toEpoch" | "mark">;
+  /** The added hours take the place of all that it has. */
+  readonly isAnew?: boolean;
 }
 
 /** Anyone who had a lot attested once can swap its list every hour, so the rows of a lot are limited. */
@@ -72,23 +92,33 @@ export async function markFull(db: Db, lotId: bigint): Promise<void> {
   await db.query("update lot_records set is_full = true where lot_id = $1", [lotId]);
 }
 
-/** Refuses the change if another process has changed the lot since `lot` was read, so that no hour is added twice. */
+/** Refuses a change if another process has changed the lot since `lot` was read, so that no hour is added twice. */
+async function claimLot(tx: Db, { lotId, version }: StoredLot): Promise<void> {
+  const claim = "update lot_records set version = version + 1 where lot_id = $1 and version = $2";
+  if ((await tx.query(claim, [lotId, version])).rowCount !== 1)
+    throw new Failure("Record_Changed", "another server has added these hours; wait for the next attempt");
+}
+
+export async function markLost(tx: Db, lot: StoredLot, month: string, lostEpoch: number): Promise<void> {
+  await claimLot(tx, lot);
+  const months = { ...lot.months, [month]: { ...lot.months[month], lostEpoch } };
+  await tx.query("update lot_records set months = $2 where lot_id = $1", [lot.lotId, JSON.stringify(months)]);
+}
+
 export async function writeMonth(
   tx: Db,
   lot: StoredLot & { readonly roots: readonly RootRow[]; readonly gpuCount: bigint },
-  { month, added }: MonthChange,
+  { month, added, isAnew = false }: MonthChange,
 ): Promise<void> {
   const { lotId } = lot;
-  const claim = "update lot_records set version = version + 1 where lot_id = $1 and version = $2";
-  if ((await tx.query(claim, [lotId, lot.version])).rowCount !== 1)
-    throw new Failure("Record_Changed", "another server has added these hours; wait for the next attempt");
+  await claimLot(tx, lot);
 
   const { [month]: before, ...others } = lot.months;
-  const months = added === undefined ? others : { ...others, [month]: extendMonth(before, added) };
-  const isAppended = added !== undefined && Object.keys(others).every((other) => other < month);
+  const months = added === undefined ? others : { ...others, [month]: extendMonth(isAnew ? undefined : before, added) };
+  const isAppended = added !== undefined && !isAnew && Object.keys(others).every((other) => other < month);
   const gpus = isAppended ? await readSums(tx, "gpu_records where lot_id = $1", [lotId]) : new Map<Hex, GpuSums>();
   const readMonth = (name: string) => readSums(tx, "gpu_months where lot_id = $1 and month = $2", [lotId, name]);
-  const own = added === undefined ? new Map<Hex, GpuSums>() : await readMonth(month);
+  const own = added === undefined || isAnew ? new Map<Hex, GpuSums>() : await readMonth(month);
   if (added !== undefined) addLater(own, added.gpus);
   if (isAppended) addLater(gpus, added.gpus);
   else for (const name of Object.keys(months).sort()) addLater(gpus, name === month ? own : await readMonth(name));
@@ -130,11 +160,24 @@ export async function writeMonth(
 
 function extendMonth(before: StoredMonth | undefined, added: NonNullable<MonthChange["added"]>): StoredMonth {
   const gaps = [...(before?.gaps ?? [])];
-  for (const gap of added.gaps) addGap(gaps, gap);
+  for (const gap of added.gaps) addHours(gaps, gap);
+  const unlisted = [...(before?.unlisted ?? [])];
+  for (const hours of added.unlisted) addHours(unlisted, hours);
+  const unassigned = addUnassigned(before?.unassigned ?? NONE_UNASSIGNED, added.unassigned);
   const growth = before === undefined ? added.growth : addMeter(decodeGrowth(before), added.growth);
   const { toEpoch, mark } = added;
   const fromEpoch = before?.fromEpoch ?? added.fromEpoch;
-  return { fromEpoch, toEpoch, mark, gaps, growth: COUNTERS.map((name) => String(growth[name])) };
+  const state = { isDetailed: before === undefined || before.isDetailed === true, lostEpoch: before?.lostEpoch };
+  return {
+    fromEpoch,
+    toEpoch,
+    mark,
+    gaps,
+    unassigned,
+    unlisted,
+    ...state,
+    growth: COUNTERS.map((name) => String(growth[name])),
+  };
 }
 
 function decodeGrowth({ growth }: StoredMonth): Meter {
@@ -170,16 +213,53 @@ const TIMES = [
   "activeMilliSec",
   "flagsBitmap",
 ] as const;
-type Encoded = [string, number, string, number, number, number[], string, string, GpuSums["outages"] | null];
+type Outages = NonNullable<GpuSums["outages"]> | null;
+type Details = [
+  waitingSec: number,
+  hosts: [nodeId: string, deviceIndex: number, downSec: number, outages: Outages][],
+  stay: [fromEpoch: number | null, priorEpoch: number | null, toEpoch: number | null, Stay["absences"], number],
+];
+/** A row of 0.9.0 has no details. */
+type Encoded = [string, number, string, number, number, number[], string, string, Outages, Details?];
 
-function encodeSums({ name, deviceIndex, nodeId, fromAt, listedAt, use, siteMJ, outages }: GpuSums): string {
+function encodeSums(sums: GpuSums): string {
+  const { name, deviceIndex, nodeId, fromAt, listedAt, use, siteMJ, outages, waitingSec, hosts, stay } = sums;
   const figures = [TIMES.map((field) => use[field]), String(use.energyMJ), String(siteMJ), outages];
-  return JSON.stringify([name, deviceIndex, nodeId, fromAt, listedAt, ...figures]);
+  const details: Details = [
+    waitingSec,
+    hosts.map((host) => [host.nodeId, host.deviceIndex, host.downSec, host.outages ?? null]),
+    [stay.fromEpoch, stay.priorEpoch, stay.toEpoch, stay.absences, stay.absentHourCount],
+  ];
+  return JSON.stringify([name, deviceIndex, nodeId, fromAt, listedAt, ...figures, details]);
 }
 
 export function decodeSums(text: string): GpuSums {
-  const [name, deviceIndex, nodeId, fromAt, listedAt, times, energyMJ, siteMJ, outages] = JSON.parse(text) as Encoded;
+  const [name, deviceIndex, nodeId, fromAt, listedAt, times, energyMJ, siteMJ, outages, details] = JSON.parse(
+    text,
+  ) as Encoded;
   const use = { ...NO_USE, energyMJ: BigInt(energyMJ) };
   for (const [at, field] of TIMES.entries()) use[field] = times[at]!;
-  return { name, deviceIndex, nodeId, fromAt, listedAt, use, siteMJ: BigInt(siteMJ), outages: outages ?? undefined };
+  const downSec = downSecOf(use);
+  const [waitingSec, hosts, [fromEpoch, priorEpoch, toEpoch, absences, absentHourCount]]: Details = details ?? [
+    0,
+    downSec === 0 ? [] : [[nodeId, deviceIndex, downSec, outages]],
+    [null, null, null, [], 0],
+  ];
+  return {
+    name,
+    deviceIndex,
+    nodeId,
+    fromAt,
+    listedAt,
+    use,
+    siteMJ: BigInt(siteMJ),
+    outages: outages ?? undefined,
+    waitingSec,
+    hosts: hosts.map(decodeHost),
+    stay: { fromEpoch, priorEpoch, toEpoch, absences, absentHourCount },
+  };
+}
+
+function decodeHost([nodeId, deviceIndex, downSec, outages]: Details[1][number]): HostSums {
+  return { nodeId, deviceIndex, downSec, outages: outages ?? undefined };
 }

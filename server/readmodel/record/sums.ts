@@ -1,10 +1,11 @@
 import type { Hex } from "../../protocol/bytes.ts";
 import { HOUR_SEC } from "../../protocol/seconds.ts";
+import { owedGpuSecOf } from "../../protocol/telemetry/availability.ts";
 import { identityAnchor } from "../../protocol/telemetry/identity.ts";
 import type { NamedDevice } from "../../protocol/telemetry/identityTree.ts";
 import { addMeter, emptyMeter, type Meter } from "../../protocol/telemetry/meter.ts";
 import { epochEndAt } from "../../protocol/units.ts";
-import { NO_USE, addRow, addUse, hasServed, type Row, type Use } from "../collateral/use.ts";
+import { NO_USE, addRow, addUse, downSecOf, hasServed, type Row, type Use } from "../collateral/use.ts";
 import type { RootRow } from "../registry/boardSearch.ts";
 
 // Adds up a lot's hours for each GPU. The result does not depend on how the hours are split into days and months, so the
@@ -22,6 +23,27 @@ export interface Outage {
 
 type Outages = Readonly<Record<"first" | "longest" | "last", Outage>>;
 
+/** An operator can change its list every hour, so a GPU's first hosts and newest absences are all that is kept. */
+const [MAX_HOST_COUNT, MAX_ABSENCE_COUNT] = [64, 20];
+
+/** A GPU's downtime in one host, without its waits. */
+export interface HostSums {
+  readonly nodeId: string;
+  readonly deviceIndex: number;
+  readonly downSec: number;
+  readonly outages: Outages | undefined;
+}
+
+/** The hours in which a lot listed a GPU. An end is null if it lies in a month that 0.9.0 added. */
+export interface Stay {
+  readonly fromEpoch: number | null;
+  /** The epoch of the report before its first hour. */
+  readonly priorEpoch: number | null;
+  toEpoch: number | null;
+  readonly absences: readonly Hours[];
+  readonly absentHourCount: number;
+}
+
 export interface GpuSums {
   readonly name: string;
   deviceIndex: number;
@@ -33,6 +55,11 @@ export interface GpuSums {
   /** Its part of the site's energy. */
   siteMJ: bigint;
   outages: Outages | undefined;
+  /** The part of its downtime in which it was not allowed to report, for lack of an attestation. */
+  waitingSec: number;
+  /** Only those in which it had downtime. */
+  hosts: readonly HostSums[];
+  stay: Stay;
 }
 
 /** A range of hours with both ends. */
@@ -41,13 +68,28 @@ export interface Hours {
   readonly toEpoch: number;
 }
 
+/** Hours for which a list was missing, and the root of the list by which they were counted. */
+export interface UnlistedHours extends Hours {
+  readonly identityRoot: Hex;
+}
+
+/** The service that a lot's meter shows for hours that are unknown of its single GPUs. */
+export interface Unassigned {
+  readonly owedSec: number;
+  readonly availableSec: number;
+}
+
+export const NONE_UNASSIGNED: Unassigned = { owedSec: 0, availableSec: 0 };
+
 export interface LotSums {
   readonly gpus: Map<Hex, GpuSums>;
   /** The first hour that was added. */
   fromEpoch: number | undefined;
-  /** The hours whose list or readings were missing. */
+  /** The hours whose readings were missing, or fitted no list. */
   readonly gaps: Hours[];
-  /** What the other hours added to the lot's meter. */
+  unassigned: Unassigned;
+  readonly unlisted: UnlistedHours[];
+  /** What the known hours added to the lot's meter. */
   growth: Meter;
 }
 
@@ -56,13 +98,20 @@ export type GpuList = ReadonlyMap<
   { readonly name: string; readonly nodeId: string; readonly deviceIndex: number }
 >;
 
+export interface HourList {
+  readonly listedAt: number;
+  readonly list: GpuList | undefined;
+  /** The root of `list` if it is only the last published one, or if the list that was attested last is missing. */
+  readonly standIn?: Hex | undefined;
+  /** While the lot waits for an auditor: the list whose GPUs may report if they keep their index and host. */
+  readonly attested?: GpuList | undefined;
+}
+
 /** An hour whose report names the lot. */
-export interface LotHour {
+export interface LotHour extends HourList {
   readonly epoch: number;
   readonly priorEpoch: number;
   readonly growth: Meter;
-  readonly listedAt: number;
-  readonly list: GpuList | undefined;
   readonly rows: ReadonlyMap<string, Row> | undefined;
 }
 
@@ -85,38 +134,73 @@ export function indexList(devices: readonly NamedDevice[], gpuCount: bigint): Gp
 }
 
 export function openSums(): LotSums {
-  return { gpus: new Map(), fromEpoch: undefined, gaps: [], growth: emptyMeter(0n) };
+  const unknown = { gaps: [], unassigned: NONE_UNASSIGNED, unlisted: [] };
+  return { gpus: new Map(), fromEpoch: undefined, ...unknown, growth: emptyMeter(0n) };
 }
 
-export function addHour(sums: LotSums, { epoch, priorEpoch, growth, listedAt, list, rows }: LotHour): void {
+export function addHour(sums: LotSums, hour: LotHour): void {
+  const { epoch, priorEpoch, growth, listedAt, list, standIn, attested } = hour;
+  const hours = { fromEpoch: epoch, toEpoch: epoch };
+  // An earlier list stands in for a missing one, unless a GPU has reported that it lacks.
+  const isListed =
+    list !== undefined && (!standIn || [...(hour.rows?.keys() ?? [])].every((id) => list.has(id as Hex)));
+  const rows = isListed ? hour.rows : undefined;
   sums.fromEpoch ??= epoch;
-  if (list === undefined || rows === undefined) addGap(sums.gaps, { fromEpoch: epoch, toEpoch: epoch });
-  else sums.growth = addMeter(sums.growth, growth);
+  if (rows === undefined) {
+    addHours(sums.gaps, hours);
+    const owedSec = Number(owedGpuSecOf(growth, 1));
+    sums.unassigned = addUnassigned(sums.unassigned, { owedSec, availableSec: Number(growth.availableGpuSec) });
+  } else {
+    sums.growth = addMeter(sums.growth, growth);
+    if (standIn !== undefined) addHours(sums.unlisted, { ...hours, identityRoot: standIn });
+  }
+
+  const openStay = (): Stay => ({ ...hours, priorEpoch, absences: [], absentHourCount: 0 });
   for (const [deviceId, { name, nodeId, deviceIndex }] of list ?? []) {
     let gpu = sums.gpus.get(deviceId);
     if (gpu === undefined) {
-      const unused = { use: { ...NO_USE }, siteMJ: 0n, outages: undefined };
+      const unused = { use: { ...NO_USE }, siteMJ: 0n, outages: undefined, waitingSec: 0, hosts: [], stay: openStay() };
       sums.gpus.set(deviceId, (gpu = { name, deviceIndex, nodeId, fromAt: listedAt, listedAt, ...unused }));
-    } else if (gpu.listedAt !== listedAt) Object.assign(gpu, { deviceIndex, nodeId, listedAt });
+    } else {
+      if (gpu.listedAt !== listedAt) Object.assign(gpu, { deviceIndex, nodeId, listedAt });
+      if (gpu.stay.toEpoch === priorEpoch) gpu.stay.toEpoch = epoch;
+      else gpu.stay = joinStays(gpu.stay, openStay());
+    }
     if (rows === undefined) continue;
     const row = rows.get(deviceId);
     const { use } = gpu;
-    const beforeMJ = use.energyMJ;
+    const [beforeMJ, beforeSec] = [use.energyMJ, downSecOf(use)];
     use.owedSec += HOUR_SEC;
+    if (row === undefined && attested !== undefined) {
+      const seen = attested.get(deviceId);
+      if (seen?.deviceIndex !== deviceIndex || seen.nodeId !== nodeId) {
+        gpu.waitingSec += HOUR_SEC;
+        continue;
+      }
+    }
     if (row !== undefined) addRow([use], row);
     // Hosts and cooling are known only for the lot. A GPU bears them in proportion to its own energy.
     if (growth.gpuEnergyWh > 0n)
       gpu.siteMJ += ((use.energyMJ - beforeMJ) * growth.facilityEnergyWh) / growth.gpuEnergyWh;
-    if (row !== undefined && hasServed(row)) continue;
+    const downSec = downSecOf(use) - beforeSec;
+    if (downSec === 0) continue;
     const hasReading = row !== undefined;
-    const outage = { fromEpoch: epoch, toEpoch: epoch, priorEpoch, hourCount: 1, deviceIndex, hasReading };
-    gpu.outages = joinOutages(gpu.outages, { first: outage, longest: outage, last: outage });
+    const outage = { ...hours, priorEpoch, hourCount: 1, deviceIndex, hasReading };
+    const outages = hasReading && hasServed(row) ? undefined : { first: outage, longest: outage, last: outage };
+    gpu.outages = joinOutages(gpu.outages, outages);
+    gpu.hosts = addHost(gpu.hosts, { nodeId, deviceIndex, downSec, outages });
   }
 }
 
-export function addGap(gaps: Hours[], gap: Hours): void {
-  const isContinued = gaps.at(-1)?.toEpoch === gap.fromEpoch - 1;
-  gaps.push(isContinued ? { ...gap, fromEpoch: gaps.pop()!.fromEpoch } : gap);
+/** Prolongs the last range if `next` continues it with the same list. */
+export function addHours<T extends Hours & Partial<UnlistedHours>>(ranges: T[], next: T): void {
+  const last = ranges.at(-1);
+  const isContinued = last?.toEpoch === next.fromEpoch - 1 && last.identityRoot === next.identityRoot;
+  ranges.push(isContinued ? { ...next, fromEpoch: ranges.pop()!.fromEpoch } : next);
+}
+
+export function addUnassigned(one: Unassigned, other: Unassigned): Unassigned {
+  return { owedSec: one.owedSec + other.owedSec, availableSec: one.availableSec + other.availableSec };
 }
 
 /** Adds the sums of later hours to `gpus`, and changes nothing in `later`. */
@@ -131,8 +215,30 @@ export function addLater(gpus: Map<Hex, GpuSums>, later: ReadonlyMap<Hex, GpuSum
         use: addUse(before.use, next.use),
         siteMJ: before.siteMJ + next.siteMJ,
         outages: joinOutages(before.outages, next.outages),
+        waitingSec: before.waitingSec + next.waitingSec,
+        hosts: next.hosts.reduce(addHost, before.hosts),
+        stay: joinStays(before.stay, next.stay),
       });
   }
+}
+
+function addHost(hosts: readonly HostSums[], later: HostSums): readonly HostSums[] {
+  const at = hosts.findIndex(({ nodeId }) => nodeId === later.nodeId);
+  if (at < 0) return hosts.length < MAX_HOST_COUNT ? [...hosts, later] : hosts;
+  const { downSec, outages } = hosts[at]!;
+  return hosts.with(at, { ...later, downSec: downSec + later.downSec, outages: joinOutages(outages, later.outages) });
+}
+
+function joinStays(earlier: Stay, later: Stay): Stay {
+  const [leftEpoch, awayEpoch] = [earlier.toEpoch, later.priorEpoch];
+  const isBack = leftEpoch !== null && awayEpoch !== null && leftEpoch < awayEpoch;
+  const between = isBack ? [{ fromEpoch: leftEpoch + 1, toEpoch: awayEpoch }] : [];
+  return {
+    ...earlier,
+    toEpoch: later.toEpoch,
+    absences: [...earlier.absences, ...between, ...later.absences].slice(-MAX_ABSENCE_COUNT),
+    absentHourCount: earlier.absentHourCount + (isBack ? awayEpoch - leftEpoch : 0) + later.absentHourCount,
+  };
 }
 
 function joinOutages(earlier: Outages | undefined, later: Outages | undefined): Outages | undefined {

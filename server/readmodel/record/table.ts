@@ -4,16 +4,24 @@ import { HOUR_SEC } from "../../protocol/seconds.ts";
 import { availabilityBpsOf } from "../../protocol/telemetry/availability.ts";
 import { activeGpuHoursPerMWh } from "../../protocol/telemetry/efficiency.ts";
 import type { Meter } from "../../protocol/telemetry/meter.ts";
-import { MAX_DEVICES, isSealed } from "../../protocol/telemetry/reading.ts";
+import { isSealed } from "../../protocol/telemetry/reading.ts";
 import { MJ_PER_WH, epochOf, epochStartAt } from "../../protocol/units.ts";
 import type { LotRecord, RECORD_SORTS, RecordRow } from "../../schemas/record.ts";
 import { NO_USE, addUse, downSecOf, isSameAsGrowth } from "../collateral/use.ts";
 import type { RootRow } from "../registry/boardSearch.ts";
-import { pickLonger, type GpuSums, type Hours } from "./sums.ts";
+import { describeHosts } from "./hosts.ts";
+import {
+  NONE_UNASSIGNED,
+  addUnassigned,
+  pickLonger,
+  type GpuSums,
+  type Hours,
+  type Stay,
+  type Unassigned,
+  type UnlistedHours,
+} from "./sums.ts";
 
 // Turns the sums of a lot's GPUs into the rows and the summary of its service record.
-
-const SHOWN_HOST_COUNT = 6;
 
 /** A GPU with the sums of its whole record. */
 export interface RecordedGpu {
@@ -71,9 +79,9 @@ export function placeGpus(gpus: ReadonlyMap<Hex, GpuSums>, roots: readonly RootR
   });
 }
 
-function describeFigures(
-  sums?: Pick<GpuSums, "use" | "siteMJ" | "outages">,
-): Pick<RecordRow, "service" | "isSealed" | "load"> {
+export function describeFigures(
+  sums?: Pick<GpuSums, "use" | "siteMJ" | "outages" | "waitingSec">,
+): Pick<RecordRow, "service" | "isSealed" | "load" | "waitingSec"> {
   if (sums === undefined || sums.use.owedSec === 0) return { service: null, isSealed: false, load: null };
   const { use, siteMJ } = sums;
   const [owedGpuSec, availableGpuSec] = [BigInt(use.owedSec - use.curtailedSec), BigInt(use.availableSec)];
@@ -93,7 +101,8 @@ function describeFigures(
             hasReading: outage.hasReading,
           },
   };
-  if (isSealed(use)) return { service, isSealed: true, load: null };
+  const waits = sums.waitingSec > 0 && { waitingSec: String(sums.waitingSec) };
+  if (isSealed(use)) return { service, isSealed: true, load: null, ...waits };
   const activeMilliSec = BigInt(use.activeMilliSec);
   // Both sides of the ratio are in 3,600,000ths, so that nothing is rounded before it.
   const perMWh = activeGpuHoursPerMWh({ smActiveGpuSec: activeMilliSec * 3600n, facilityEnergyWh: siteMJ }) ?? 0n;
@@ -103,7 +112,25 @@ function describeFigures(
     energyWh: use.energyMJ > 0n ? String(use.energyMJ / MJ_PER_WH) : null,
     activeGpuHoursPerMWh: use.profiledSec > 0 && siteMJ > 0n ? String(perMWh) : null,
   };
-  return { service, isSealed: false, load };
+  return { service, isSealed: false, load, ...waits };
+}
+
+export function describeHours({ fromEpoch, toEpoch }: Hours) {
+  return { fromEpoch: String(fromEpoch), toEpoch: String(toEpoch) };
+}
+
+/** The hours between two stored months are no absence while the server has yet to read them. */
+export function describeAbsences(stay: Stay, gaps: readonly Hours[]): Pick<RecordRow, "absences" | "absentHourCount"> {
+  const isUnread = (hours: Hours) => countHours(gaps, hours.fromEpoch, hours.toEpoch) === countHours([hours]);
+  const { unread = [], read } = Object.groupBy(stay.absences, (hours) => (isUnread(hours) ? "unread" : "read"));
+  if (read === undefined) return {};
+  return { absentHourCount: stay.absentHourCount - countHours(unread), absences: read.map(describeHours) };
+}
+
+function describeFormerHosts(sums: GpuSums | undefined, lastNodeId: string): Pick<RecordRow, "formerHosts"> {
+  const former = sums?.hosts.filter(({ nodeId }) => nodeId !== lastNodeId) ?? [];
+  if (former.length === 0) return {};
+  return { formerHosts: former.map(({ nodeId, downSec }) => ({ nodeId, downSec: String(downSec) })) };
 }
 
 /** A GPU's row, followed by those of the given months in which the lot had it. */
@@ -127,6 +154,8 @@ export function listRows(
     isReplacement,
     unknownHourCount: countHours(gaps, Math.max(firstEpoch, fromEpoch), Math.min(lastEpoch, toEpoch)),
     ...describeFigures(own),
+    ...describeFormerHosts(own, nodeId),
+    ...(month === null && describeAbsences(sums.stay, gaps)),
   });
   const parts = months.map(({ month, gpus, fromEpoch, toEpoch }) =>
     describe(month, gpus?.get(deviceId), fromEpoch, toEpoch),
@@ -164,14 +193,26 @@ export function describeRecord(
   span: Hours | undefined,
   gaps: readonly (MonthHours & { readonly isPending: boolean })[],
   summary: Summary,
+  months: readonly { readonly unassigned?: Unassigned; readonly unlisted?: readonly UnlistedHours[] }[] = [],
 ): LotRecord {
+  const unlisted = months.flatMap((month) => month.unlisted ?? []).sort((a, b) => a.fromEpoch - b.fromEpoch);
+  const { owedSec, availableSec } = months
+    .map((month) => month.unassigned ?? NONE_UNASSIGNED)
+    .reduce(addUnassigned, NONE_UNASSIGNED);
+  const unassigned = {
+    owedSec: String(owedSec),
+    availableSec: String(availableSec),
+    downSec: String(owedSec - availableSec),
+  };
   return {
     lotId: String(lotId),
     fromEpoch: span === undefined ? null : String(span.fromEpoch),
     toEpoch: span === undefined ? null : String(span.toEpoch),
-    gaps: gaps.map((gap) => ({ ...gap, fromEpoch: String(gap.fromEpoch), toEpoch: String(gap.toEpoch) })),
+    gaps: gaps.map((gap) => ({ ...gap, ...describeHours(gap) })),
     ...summary,
     total: { unknownHourCount: countHours(gaps), ...summary.total },
+    ...(owedSec > 0 && { unassigned }),
+    ...(unlisted.length > 0 && { unlisted: unlisted.map((hours) => ({ ...hours, ...describeHours(hours) })) }),
   };
 }
 
@@ -184,22 +225,27 @@ export function summarise(all: readonly RecordedGpu[], growth: Meter, runCount: 
   const siteMJ = gpus.reduce((sum, { sums }) => sum + sums.siteMJ, 0n);
   const outages = gpus.toSorted(compareByPlace).flatMap(({ sums }) => sums.outages?.longest ?? []);
   const longest = outages.length === 0 ? undefined : outages.reduce(pickLonger);
-  const total = describeFigures({ use, siteMJ, outages: longest && { first: longest, longest, last: longest } });
+  const waitingSec = gpus.reduce((sum, { sums }) => sum + sums.waitingSec, 0);
+  const total = describeFigures({
+    use,
+    siteMJ,
+    waitingSec,
+    outages: longest && { first: longest, longest, last: longest },
+  });
 
+  // A wait says nothing about a GPU, so it counts for no band.
+  const countFaultSec = (sums: Pick<GpuSums, "use" | "waitingSec">) => downSecOf(sums.use) - sums.waitingSec;
   const isWorst = ({ sums }: RecordedGpu) =>
-    sums.outages !== undefined && downSecOf(sums.use) * gpus.length > 2 * downSecOf(use);
+    sums.outages !== undefined && countFaultSec(sums) * gpus.length > 2 * countFaultSec({ use, waitingSec });
   const bands = Object.groupBy(gpus, (gpu) => (isWorst(gpu) ? "worst" : gpu.sums.outages ? "some" : "none"));
   const describeBand = (own: readonly RecordedGpu[] = []) => {
-    const [leastDownSec, mostDownSec] = findRange(own.map(({ sums }) => downSecOf(sums.use)));
+    const [leastDownSec, mostDownSec] = findRange(own.map(({ sums }) => countFaultSec(sums)));
     return { gpuCount: own.length, leastDownSec, mostDownSec };
   };
   const measured = total.isSealed ? [] : gpus.filter(({ sums }) => sums.use.profiledSec > 0);
   const [leastActiveSec, mostActiveSec] = findRange(
     measured.map(({ sums }) => Math.floor(sums.use.activeMilliSec / 1000)),
   );
-  const hosts = [...Map.groupBy(gpus, ({ sums }) => sums.nodeId)]
-    .map(([nodeId, own]) => ({ nodeId, own, downSec: own.reduce((sum, { sums }) => sum + downSecOf(sums.use), 0) }))
-    .sort((a, b) => b.downSec - a.downSec || Number(BigInt(a.nodeId) - BigInt(b.nodeId)));
   return {
     gpuCount: all.length,
     replacedCount: all.filter(({ untilAt }) => untilAt !== null).length,
@@ -209,24 +255,7 @@ export function summarise(all: readonly RecordedGpu[], growth: Meter, runCount: 
     leastActiveSec,
     mostActiveSec,
     downtime: { none: describeBand(bands.none), some: describeBand(bands.some), worst: describeBand(bands.worst) },
-    hostCount: hosts.length,
-    hosts: hosts.slice(0, SHOWN_HOST_COUNT).map(({ nodeId, own, downSec }) => {
-      const lives = new Set(own.map(({ sums }) => [downSecOf(sums.use), sums.outages?.longest.fromEpoch].join()));
-      const shown = own.sort(compareByPlace).slice(0, MAX_DEVICES);
-      return {
-        nodeId,
-        downSec: String(downSec),
-        longestOutageHourCount: own.reduce((most, { sums }) => Math.max(most, sums.outages?.longest.hourCount ?? 0), 0),
-        isDownTogether: own.length > 1 && lives.size === 1 && own[0]!.sums.outages !== undefined,
-        gpus: shown.map((gpu) => ({
-          deviceId: gpu.deviceId,
-          deviceIndex: gpu.sums.deviceIndex,
-          downSec: String(downSecOf(gpu.sums.use)),
-          hasOutage: gpu.sums.outages !== undefined,
-          isWorst: isWorst(gpu),
-        })),
-      };
-    }),
+    ...describeHosts(gpus.map((gpu) => ({ ...gpu, isWorst: isWorst(gpu) }))),
   };
 }
 

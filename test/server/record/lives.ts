@@ -3,8 +3,9 @@ import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { FLAG_SEALED, FLAG_SM_UNKNOWN } from "../../../server/protocol/telemetry/reading.ts";
 import { addHour, indexList, openSums } from "../../../server/readmodel/record/sums.ts";
 
-// A GPU's life has a letter for each hour, from hour 0 on. `?` is an hour whose readings are missing, and a space one in
-// which the list lacks the GPU. In an hour of work it is active for half the time, and uses 500 Wh.
+// A GPU's life has a letter for each hour, from hour 0 on. `?` is an hour whose readings are missing, `~` one in which
+// the GPU waits for an auditor, and a space one in which the list lacks it.
+// In an hour of work it is active for half the time, and uses 500 Wh.
 
 const IDLE = { availableSec: 0n, allocatedSec: 0n, smActiveMilliSec: 0n, curtailedSec: 0n, energyEndMJ: 0n };
 const WORKING = {
@@ -52,11 +53,14 @@ export function addUp(lives: readonly string[], fromEpoch = 0, toEpoch = lives[0
   const sums = openSums();
   for (let epoch = fromEpoch; epoch <= toEpoch; epoch++) {
     const { devices, rows, ...hour } = describeHour(lives, epoch);
+    const list = indexList(devices, BigInt(devices.length));
+    const waiting = lives.flatMap((life, place) => (life[epoch] === "~" ? nameGpu(place) : []));
     addHour(sums, {
       ...hour,
       epoch,
       priorEpoch: epoch - 1,
-      list: indexList(devices, BigInt(devices.length)),
+      list,
+      attested: new Map([...list!].filter(([, { name }]) => !waiting.includes(name))),
       rows: lives.some((life) => life[epoch] === "?") ? undefined : new Map(rows.map((row) => [row.deviceId, row])),
     });
   }

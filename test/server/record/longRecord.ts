@@ -1,7 +1,7 @@
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
-import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { NO_USE } from "../../../server/readmodel/collateral/use.ts";
 import { readLots, writeMonth, writeSpans } from "../../../server/readmodel/record/stored.ts";
+import { openSums } from "../../../server/readmodel/record/sums.ts";
 import { splitByMonth } from "../../../server/readmodel/record/table.ts";
 import type { Store } from "../../../server/store/store.ts";
 
@@ -15,12 +15,22 @@ export async function writeYearOfRecord(store: Store, lotId: bigint, gpuCount: n
   for (const { month, fromEpoch, toEpoch } of splitByMonth(YEAR)) {
     const sec = (toEpoch + 1 - fromEpoch) * 3600;
     const use = { ...NO_USE, owedSec: sec, availableSec: sec, allocatedSec: sec, energyMJ: 400_000n * BigInt(sec) };
-    const sums = { fromAt: 1, listedAt: 1, use, siteMJ: 2n * use.energyMJ, outages: undefined };
+    const stay = { fromEpoch, priorEpoch: fromEpoch - 1, toEpoch, absences: [], absentHourCount: 0 };
+    const sums = {
+      fromAt: 1,
+      listedAt: 1,
+      use,
+      siteMJ: 2n * use.energyMJ,
+      outages: undefined,
+      waitingSec: 0,
+      hosts: [],
+      stay,
+    };
     const gpus = new Map(
       names.map((name, place) => [anchors[place]!, { ...sums, name, deviceIndex: place, nodeId: String(place >> 3) }]),
     );
     const [lot] = await readLots(store.db, lotId);
-    const added = { gpus, fromEpoch, toEpoch, gaps: [], growth: emptyMeter(0n), mark: "" };
+    const added = { ...openSums(), gpus, fromEpoch, toEpoch, mark: "" };
     await store.transaction((tx) =>
       writeMonth(tx, { ...lot!, roots: [], gpuCount: BigInt(gpuCount) }, { month, added }),
     );

@@ -34,9 +34,10 @@ interface Audit {
   readonly events?: ContractEvent[];
   /** What is published under the second list's root. */
   readonly second?: NamedDevice[] | null;
+  readonly lives?: string[];
 }
 
-async function recompute({ served, events = EVENTS, second = SECOND }: Audit = {}) {
+async function recompute({ served, events = EVENTS, second = SECOND, lives = LIVES }: Audit = {}) {
   const file = (_: string, root: Hex, check: (lines: Iterable<string>) => Promise<unknown>) => {
     const devices = root === findRoot(FIRST) ? FIRST : second;
     return devices === null ? Promise.reject(refused("Files_Missing")) : check(identityLines(devices));
@@ -50,7 +51,7 @@ async function recompute({ served, events = EVENTS, second = SECOND }: Audit = {
   });
   let meter = emptyMeter(2n);
   for (let epoch = 0; epoch < 30; epoch++) {
-    const { rows, growth } = describeHour(LIVES, epoch);
+    const { rows, growth } = describeHour(lives, epoch);
     meter = addMeter(meter, growth);
     const meters = [packMeter(2n, 700n, emptyMeter(9n)), packMeter(1n, 700n, meter)];
     // Another lot's readings name the same GPUs.
@@ -101,7 +102,7 @@ describe("the service record that an audit recomputes", () => {
     expect([table.record.toEpoch, listHours(table)[0]]).to.deep.equal(["9", "0 7 3 0"]);
   });
 
-  it("leaves the hours of a list unknown if it is missing, is not that of its root, or has an unknown host", async () => {
+  it("leaves the hours of a new GPU unknown if its list is missing, is not that of its root, or has an unknown host", async () => {
     for (const second of [null, FIRST, SECOND.map((device) => ({ ...device, nodeId: 9n }))]) {
       const table = (await recompute({ second })).tabulateWhole();
       expect(listHours(table)).to.deep.equal(["0 1 2 21", "1 3 0 21"]);
@@ -115,6 +116,38 @@ describe("the service record that an audit recomputes", () => {
     expect(listHours(audit.tabulateAsServed())[0]).to.equal("0 7 1 2");
     expect(audit.tabulateAsServed().record).to.deep.include({ toEpoch: "9", gaps });
     expect(listHours(audit.tabulateWhole())[0]).to.equal("0 21 3 0");
+  });
+
+  describe("of a replacement that never reports", () => {
+    const lives = LIVES.with(2, pad("   ", "-"));
+    const attest = (blockAt: number) => emit("Attested", blockAt, { level: 1n, expiresAt: 1_000_000n });
+    const events = [...EVENTS.slice(0, -1), attest(3_600), EVENTS.at(-1)!, attest(36_000)];
+    const claimUnlisted = (toEpoch: string, fromEpoch: string, devices: NamedDevice[]) => ({
+      toEpoch: "23",
+      unlisted: [{ fromEpoch, toEpoch, identityRoot: findRoot(devices) }],
+    });
+
+    it("has its wait until the attestation, and then an outage", async () => {
+      const [row] = (await recompute({ lives, events })).tabulateWhole().rows;
+      expect([row!.waitingSec, row!.service!.longestOutage!.hourCount]).to.deep.equal(["21600", 15]);
+    });
+
+    it("counts for the list before if its own is missing, and for the comparison if the server says so", async () => {
+      const served = claimUnlisted("23", "3", FIRST);
+      const [lacking, audit] = [
+        await recompute({ lives, events, second: null }),
+        await recompute({ lives, events, served }),
+      ];
+      expect(listHours(lacking.tabulateWhole())).to.deep.equal(["1 3 21 0", "0 21 3 0"]);
+      expect(lacking.tabulateWhole().record.unlisted).to.deep.equal(served.unlisted);
+      expect(audit.tabulateAsServed()).to.deep.equal(lacking.tabulateWhole());
+      expect(listHours(audit.tabulateWhole())[0]).to.equal("2 0 21 0");
+    });
+
+    it("counts for no list that came later, whatever the server says", async () => {
+      const audit = await recompute({ lives, events, served: claimUnlisted("2", "0", SECOND) });
+      expect(audit.tabulateAsServed()).to.deep.equal(audit.tabulateWhole());
+    });
   });
 
   describe("differs from a server's", () => {

@@ -241,7 +241,7 @@ describe("the service record of a lot, from scrapes to the audit", () => {
     expect(code, out).to.equal(0);
     expect(out).to.contain("30 opened");
     expect(saved).to.equal(await readCsv(2));
-    for (const line of saved!.trim().split("\r\n").slice(1)) expect(line).to.match(/,true,,,,$/);
+    for (const line of saved!.trim().split("\r\n").slice(1)) expect(line).to.match(/,true,{8}$/);
     for (const sort of RECORD_SORTS) {
       const { items } = await get<RecordRows>(`2/record/gpus?hasMonths=true&sort=${sort}`);
       expect(new Set(items.map(({ load }) => load))).to.deep.equal(new Set([null]));

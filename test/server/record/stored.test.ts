@@ -237,7 +237,7 @@ describe("the stored service record", () => {
     expect((await readPage()).earlierLots).to.deep.equal([]);
   });
 
-  it("leaves the hours of an unpublished list unknown, and those of a list with a GPU twice", async () => {
+  it("counts the hours of an unpublished list by the list before, and those of a list with a GPU twice", async () => {
     await told.report(20);
     await told.tell("registry", "DevicesSwapped", { lotId: "1", identityRoot: word(9001) });
     await told.report(2);
@@ -246,7 +246,8 @@ describe("the stored service record", () => {
     await swap([3, 2, 1], 9003);
     await told.report(26);
     await add();
-    expect((await readRecord()).total.unknownHourCount).to.equal(4);
+    const [fromEpoch, toEpoch] = [20, 23].map((hour) => String(epochAt("01-30") + hour));
+    expect(await readRecord()).to.deep.include({ gaps: [], unlisted: [{ fromEpoch, toEpoch, identityRoot: word(3) }] });
     expect(await readRecord()).to.include({ gpuCount: 3, replacedCount: 0, isSameAsMeter: true });
     expect(await countDownHours()).to.deep.equal([
       [3, 0],

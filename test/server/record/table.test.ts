@@ -3,7 +3,7 @@ import { expect } from "chai";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import { emptyMeter, type Meter } from "../../../server/protocol/telemetry/meter.ts";
-import { addLater, findRoot, indexList } from "../../../server/readmodel/record/sums.ts";
+import { addHour, addLater, findRoot, indexList, openSums } from "../../../server/readmodel/record/sums.ts";
 import {
   describeRecord,
   findLastEpoch,
@@ -57,7 +57,7 @@ describe("a GPU's row of the service record", () => {
     it(`names as its outage ${title}`, () => expect(readRow(life).service!.longestOutage).to.deep.equal(expected));
 
   it("is the same wherever its hours are split", () => {
-    const lives = ["ddwdddwd", "wdwdd-dw", "ddddd   ", "     dwd", "dwwwwddd"];
+    const lives = ["ddwdddwd", "wdwdd-dw", "ddddd   ", "     dwd", "dwwwwddd", "d  d-h w"];
     for (let first = 1; first < 7; first++)
       for (let second = first + 1; second < 8; second++) {
         const [{ gpus }, later] = [addUp(lives, 0, first - 1), addUp(lives, first, second - 1).gpus];
@@ -78,6 +78,28 @@ describe("a GPU's row of the service record", () => {
       [0, null, false, 4],
       [1, null, true, 2],
     ]);
+  });
+
+  it("has its absences, but none for hours that are yet to be read", () => {
+    const [gpu] = placeLives("w  ww w ", "wwwwwwww");
+    const absences = [
+      { fromEpoch: "1", toEpoch: "2" },
+      { fromEpoch: "5", toEpoch: "5" },
+    ];
+    expect(listRows(gpu!, [], [])[0]).to.deep.include({ absentHourCount: 3, absences });
+    const unread = [{ fromEpoch: 1, toEpoch: 2 }];
+    expect(listRows(gpu!, unread, [])[0]).to.deep.include({ absentHourCount: 1, absences: absences.slice(1) });
+  });
+
+  it("keeps only its newest absences and its first hosts, however often its list changes", () => {
+    const { absences, absentHourCount } = readRow("w ".repeat(31));
+    expect([absentHourCount, absences!.length, absences!.at(-1)!.toEpoch]).to.deep.equal([30, 20, "59"]);
+    const sums = openSums();
+    for (let epoch = 0; epoch < 100; epoch++) {
+      const list = indexList([{ name: nameGpu(0), nodeId: BigInt(epoch) }], 1n);
+      addHour(sums, { epoch, priorEpoch: epoch - 1, growth: emptyMeter(1n), listedAt: epoch, list, rows: new Map() });
+    }
+    expect(listRows(placeGpus(sums.gpus, [])[0]!, [], [])[0]!.formerHosts).to.have.length(64);
   });
 
   it("is followed by the months that have service or unknown hours", () => {

@@ -7,7 +7,15 @@ import { Fact } from "../../../components/Fact.tsx";
 import { Split, Vital } from "../../../components/Vital.tsx";
 import { countText, dateText, percentText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { formatDownBriefly, formatHours, nameSpared, splitLife, type Period } from "./figures.ts";
+import {
+  addUnassigned,
+  countFaultSec,
+  formatDownBriefly,
+  formatHours,
+  nameSpared,
+  splitLife,
+  type Period,
+} from "./figures.ts";
 import { serviceWords } from "./serviceWords.ts";
 
 interface AnswersProps {
@@ -114,11 +122,13 @@ function Worked({ record: { total, gpuCount, leastActiveSec, mostActiveSec } }: 
   );
 }
 
-function Reliable({ record: { total, downtime, hosts, hostCount, gaps } }: AnswersProps) {
+function Reliable({ record }: AnswersProps) {
+  const { total, downtime, hosts, hostCount, gaps, unassigned } = record;
   const words = useWords(serviceWords);
   const { language } = useLanguage();
-  const { service } = total;
-  if (service === null || service.availabilityBps === null)
+  const { service, waitingSec } = total;
+  const { availabilityBps, downSec } = addUnassigned(record);
+  if (availabilityBps === null)
     return (
       <Answer title={words.reliable} figure={words.notKnown}>
         {words.noHours}
@@ -133,32 +143,30 @@ function Reliable({ record: { total, downtime, hosts, hostCount, gaps } }: Answe
     gpuCount,
   ];
   const [least, most] = [down(worst.leastDownSec), down(worst.mostDownSec)];
-  const host = hostCount > 1 && service.downSec !== "0" ? hosts[0] : undefined;
-  const outage = service.longestOutage;
+  const host = hostCount > 1 && hosts[0]?.downSec !== "0" ? hosts[0] : undefined;
+  const outage = service?.longestOutage;
+  const unassignedSec = unassigned?.downSec ?? "0";
+  const describeOutages = () => {
+    if (outage) return words.longestOutage(countText(outage.hourCount, language));
+    if (service === null || unassignedSec !== "0") return undefined;
+    if (waitingSec !== undefined) return countFaultSec(total) === 0 ? words.allWaits : words.waitsAndShortly;
+    return service.downSec === "0" ? words.noneDown : words.onlyShortly;
+  };
   return (
     <Answer
       title={words.reliable}
-      figure={percentDownText(service.availabilityBps)}
-      unit={gaps.length > 0 ? words.knownAvailability : words.availability}
+      figure={percentDownText(availabilityBps)}
+      unit={unassigned ? words.meteredAvailability : gaps.length > 0 ? words.knownAvailability : words.availability}
       lines={[
-        line(words[nameSpared(none.mostDownSec, gaps)], none, "senior"),
+        service !== null && line(words[nameSpared(none.mostDownSec, gaps, waitingSec)], none, "senior"),
         some.gpuCount > 0 && line(words.downUpTo(down(some.mostDownSec)), some, "equity"),
         worst.gpuCount > 0 && line(least === most ? words.downFor(most) : words.downFrom(least, most), worst, "loss"),
+        waitingSec !== undefined && [words.waiting, words.gpuHours(down(waitingSec))],
+        unassignedSec !== "0" && [words.unassigned, words.gpuHours(down(unassignedSec))],
       ]}
     >
-      {host && (
-        <b>
-          {words.worstHost(
-            host.nodeId,
-            percentDownText((BigInt(host.downSec) * 10_000n) / BigInt(service.downSec), 0),
-          )}{" "}
-        </b>
-      )}
-      {outage !== null
-        ? words.longestOutage(countText(outage.hourCount, language))
-        : service.downSec === "0"
-          ? words.noneDown
-          : words.onlyShortly}
+      {host && <b>{words.worstHost(host.nodeId, percentDownText((BigInt(host.downSec) * 10_000n) / downSec, 0))} </b>}
+      {describeOutages()}
     </Answer>
   );
 }

@@ -2,7 +2,7 @@ import type { LotRecord } from "../../../../server/schemas/record.ts";
 import { Section } from "../../../components/Section.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { formatDownBriefly, formatService, nameSpared } from "./figures.ts";
+import { countFaultSec, formatDownBriefly, formatService, nameSpared } from "./figures.ts";
 import type { Choice } from "./GpuRows.tsx";
 import { serviceWords } from "./serviceWords.ts";
 
@@ -23,21 +23,31 @@ export function Downtime({ record, chosenId, onChoose }: DowntimeProps) {
   const down = (sec: number | string) => formatDownBriefly(sec, language);
   const count = (value: number) => countText(value, language);
   // Rounded down, so that each red GPU has more than twice the figure that is shown.
-  const average = formatService(Number(total.service.downSec) / gpuCount, language);
+  const average = formatService(countFaultSec(total) / gpuCount, language);
   const kinds = {
     worst: words.twiceAverage(average),
     some: words.hadOutage,
-    none: words[nameSpared(downtime.none.mostDownSec, gaps)],
+    none: words[nameSpared(downtime.none.mostDownSec, gaps, total.waitingSec)],
   };
   const describe = ({ downSec, isDownTogether, gpus }: LotRecord["hosts"][number]) => {
-    if (downSec === "0") return words[nameSpared(downSec, gaps)].toLowerCase();
+    if (downSec === "0") return words[nameSpared(downSec, gaps, total.waitingSec)].toLowerCase();
     return isDownTogether ? words.downTogether(count(gpus.length)) : words.downInAll(down(downSec));
+  };
+  const describeMoves = ({ gpus }: LotRecord["hosts"][number]) => {
+    const nodeIds = gpus.flatMap(({ movedToNodeId }) => movedToNodeId ?? []);
+    if (nodeIds.length === 0) return null;
+    const places = [...new Set(nodeIds)].map((nodeId) => words.hostInText(nodeId)).join(words.comma);
+    return (
+      <small>
+        {nodeIds.length === gpus.length ? words.allMoved(places) : words.someMoved(count(nodeIds.length), places)}
+      </small>
+    );
   };
   return (
     <Section
       className="deep service-down"
       title={words.downTitle}
-      lead={words.downLead}
+      lead={total.waitingSec === undefined ? words.downLead : `${words.downLead} ${words.withoutWaits}`}
       actions={
         <ul className="legend">
           {KINDS.filter((kind) => downtime[kind].gpuCount > 0).map((kind) => (
@@ -71,6 +81,7 @@ export function Downtime({ record, chosenId, onChoose }: DowntimeProps) {
                 </button>
               ))}
             </div>
+            {describeMoves(host)}
           </div>
         ))}
       </div>

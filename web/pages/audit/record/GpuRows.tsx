@@ -11,7 +11,7 @@ import { useLanguage, useWords } from "../../../language.tsx";
 import { Mark } from "../../../parts/fleet/Mark.tsx";
 import { linkToRecord } from "../../../parts/fleet/RecordLink.tsx";
 import { FigureCells, WholeRow } from "./cells.tsx";
-import { countPartialDays, isAmongWorst, type Period } from "./figures.ts";
+import { countPartialDays, formatDownBriefly, formatEnds, isAmongWorst, spanEpochs, type Period } from "./figures.ts";
 import { serviceWords } from "./serviceWords.ts";
 
 /** The GPU that a search or a cell leads to. Each click makes a new object, so that it leads there again. */
@@ -23,7 +23,7 @@ interface GpuRowsProps {
   record: LotRecord;
   period: Period;
   gpu: RecordRow;
-  earlierLots: RecordRows["earlierLots"];
+  otherLots: RecordRows["otherLots"];
   /** Given if it names this GPU. */
   choice: Choice | undefined;
   /** The row stands before the others, whatever their order. */
@@ -42,7 +42,7 @@ export function ChosenRows({ choice, ...shown }: Pick<GpuRowsProps, "record" | "
   const words = useWords(serviceWords);
   const answer = useMonths(shown.record.lotId, choice.deviceId);
   const gpu = answer.data?.items.find(({ month }) => month === null);
-  if (gpu) return <GpuRows {...shown} gpu={gpu} earlierLots={answer.data!.earlierLots} choice={choice} isPinned />;
+  if (gpu) return <GpuRows {...shown} gpu={gpu} otherLots={answer.data!.otherLots} choice={choice} isPinned />;
   return (
     <WholeRow>
       <Answered of={answer}>
@@ -58,10 +58,10 @@ export function ChosenRows({ choice, ...shown }: Pick<GpuRowsProps, "record" | "
 }
 
 /** A GPU's row, which opens into its months. */
-export function GpuRows({ record, period, gpu, earlierLots, choice, isPinned = false }: GpuRowsProps) {
+export function GpuRows({ record, period, gpu, otherLots = [], choice, isPinned = false }: GpuRowsProps) {
   const words = useWords(serviceWords);
   const { language } = useLanguage();
-  const { name, deviceId, deviceIndex, nodeId, fromAt, untilAt, isReplacement } = gpu;
+  const { name, deviceId, deviceIndex, nodeId, fromAt, untilAt, isReplacement, absentHourCount } = gpu;
   // A click on the row counts until the GPU is chosen anew.
   const [toggled, setToggled] = useState<{ isOpen: boolean; choice: Choice | undefined }>();
   const isOpen = toggled !== undefined && toggled.choice === choice ? toggled.isOpen : choice !== undefined;
@@ -73,7 +73,7 @@ export function GpuRows({ record, period, gpu, earlierLots, choice, isPinned = f
     toggle.current?.scrollIntoView({ block: "center" });
   }, [choice]);
   const title = untilAt === null ? words.gpuName(deviceIndex + 1) : words.formerGpu(deviceIndex + 1);
-  const earlier = earlierLots.filter((lot) => lot.deviceId === deviceId);
+  const others = otherLots.filter((lot) => lot.deviceId === deviceId);
   return (
     <>
       <Table.Tr data-row="gpu" data-gpu={deviceId} data-open={isOpen}>
@@ -81,6 +81,9 @@ export function GpuRows({ record, period, gpu, earlierLots, choice, isPinned = f
           <b>{title}</b> <span className="dim">{words.inHost(nodeId)}</span>{" "}
           {isPinned && <Mark tone="plain">{words.chosen}</Mark>}{" "}
           {isReplacement && <Mark tone="news">{words.putIn(dateText(fromAt, language))}</Mark>}{" "}
+          {absentHourCount !== undefined && (
+            <Mark tone="warn">{words.awayFor(countText(absentHourCount, language))}</Mark>
+          )}{" "}
           {untilAt !== null && <Mark tone="plain">{words.takenOut(dateText(untilAt, language))}</Mark>}
           <small className="mono" title={name}>
             {shortHex(name, 12)}
@@ -88,12 +91,9 @@ export function GpuRows({ record, period, gpu, earlierLots, choice, isPinned = f
         </Table.Td>
         <FigureCells figures={gpu} of={{ lotId: record.lotId, deviceId }} isBad={isAmongWorst(gpu, record.downtime)} />
         <Table.Td className="end">
-          {earlier.length === 0 && <span className="dim">{words.noneFound}</span>}
-          {earlier.map((lot) => (
-            <div key={lot.lotId}>
-              <Link href={linkToRecord(lot.lotId, deviceId)}>{words.lotName(lot.lotId)}</Link>
-              <small>{lot.untilAt === null ? words.stillListed : words.to(dateText(lot.untilAt, language))}</small>
-            </div>
+          {others.length === 0 && <span className="dim">{words.noneFound}</span>}
+          {others.map((lot) => (
+            <OtherLot key={lot.lotId} lot={lot} />
           ))}
         </Table.Td>
         <Table.Td className="service-toggle">
@@ -108,20 +108,42 @@ export function GpuRows({ record, period, gpu, earlierLots, choice, isPinned = f
           </ActionIcon>
         </Table.Td>
       </Table.Tr>
-      {isOpen && <Months lotId={record.lotId} period={period} gpu={gpu} hasEarlierLots={earlier.length > 0} />}
+      {isOpen && <Months lotId={record.lotId} period={period} gpu={gpu} hasOtherLots={others.length > 0} />}
     </>
+  );
+}
+
+/** When a GPU was in another lot, and how it served there. Any attested lot can list a GPU that it does not have. */
+function OtherLot({ lot }: { lot: NonNullable<RecordRows["otherLots"]>[number] }) {
+  const words = useWords(serviceWords);
+  const { language } = useLanguage();
+  const { lotId, deviceId, untilAt, service, waitingSec, absentHourCount } = lot;
+  const { fromAt, untilAt: endAt } = spanEpochs(lot)!;
+  const from = dateText(fromAt, language);
+  const down = (sec: string) => formatDownBriefly(sec, language);
+  return (
+    <div>
+      <Link href={linkToRecord(lotId, deviceId)}>{words.lotName(lotId)}</Link>
+      <small>{words.from(from)}</small>
+      <small>{untilAt === null ? words.stillListed : words.to(dateText(endAt - 1, language))}</small>
+      {service && (
+        <small>{service.availableSec === "0" ? words.neverServed : words.downThere(down(service.downSec))}</small>
+      )}
+      {waitingSec !== undefined && service?.availableSec !== "0" && <small>{words.ofWaiting(down(waitingSec))}</small>}
+      {absentHourCount !== undefined && <small>{words.awayThere(countText(absentHourCount, language))}</small>}
+    </div>
   );
 }
 
 interface MonthsProps extends Pick<GpuRowsProps, "period" | "gpu"> {
   lotId: string;
-  hasEarlierLots: boolean;
+  hasOtherLots: boolean;
 }
 
-function Months({ lotId, period, gpu, hasEarlierLots }: MonthsProps) {
+function Months({ lotId, period, gpu, hasOtherLots }: MonthsProps) {
   const words = useWords(serviceWords);
   const { language } = useLanguage();
-  const { name, deviceId, fromAt, untilAt } = gpu;
+  const { name, deviceId, fromAt, untilAt, absences = [] } = gpu;
   const answer = useMonths(lotId, deviceId);
   const day = (at: string) => dateText(at, language);
   return (
@@ -146,7 +168,9 @@ function Months({ lotId, period, gpu, hasEarlierLots }: MonthsProps) {
           <small>
             <span className="mono">{name}</span>
             {untilAt === null ? words.since(lotId, day(fromAt)) : words.between(lotId, day(fromAt), day(untilAt))}{" "}
-            {hasEarlierLots && words.notAdded} {gpu.service?.longestOutage && words.clickOutage}
+            {absences.length > 0 &&
+              words.absent(absences.map((hours) => words.span(...formatEnds(hours, language))).join(words.comma))}{" "}
+            {hasOtherLots && words.notAdded} {gpu.service?.longestOutage && words.clickOutage}
           </small>
           <RegistrationsLink deviceId={deviceId} />
         </div>

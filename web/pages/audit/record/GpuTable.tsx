@@ -102,7 +102,7 @@ export function GpuTable({ record, period, choice, children }: GpuTableProps) {
                 </Table.Th>
               ))}
               <Table.Th scope="col" className="end">
-                <span>{words.earlierLots}</span>
+                <span>{words.otherLots}</span>
               </Table.Th>
               <Table.Th scope="col" data-title="">
                 <VisuallyHidden>{words.months}</VisuallyHidden>
@@ -119,7 +119,7 @@ export function GpuTable({ record, period, choice, children }: GpuTableProps) {
                 record={record}
                 period={period}
                 gpu={gpu}
-                earlierLots={page.data!.earlierLots}
+                otherLots={page.data!.otherLots}
                 choice={gpu.deviceId === choice?.deviceId ? choice : undefined}
               />
             ))}

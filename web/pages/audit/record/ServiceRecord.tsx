@@ -3,7 +3,8 @@ import { useState } from "react";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { LotRecord } from "../../../../server/schemas/record.ts";
 import type { IdentitySearch } from "../../../../server/schemas/registry.ts";
-import { monthOf } from "../../../../server/protocol/calendar.ts";
+import { monthNameOf, monthOf } from "../../../../server/protocol/calendar.ts";
+import { epochStartAt } from "../../../../server/protocol/units.ts";
 import { countryName } from "../../../../server/wording/countries.ts";
 import { shownName } from "../../../../server/wording/givenNames.ts";
 import { useApiQuery, type Answer } from "../../../api/api.tsx";
@@ -22,7 +23,7 @@ import { Notice } from "../Notice.tsx";
 import { SearchForm } from "../SearchForm.tsx";
 import { Answers } from "./Answers.tsx";
 import { Downtime } from "./Downtime.tsx";
-import { spanEpochs, type Period } from "./figures.ts";
+import { formatDownBriefly, formatHours, spanEpochs, type Period } from "./figures.ts";
 import type { Choice } from "./GpuRows.tsx";
 import { GpuTable } from "./GpuTable.tsx";
 import "./record.css";
@@ -114,15 +115,23 @@ function About({ lot, period }: { lot: LotDetail; period: Period | undefined }) 
 }
 
 /** What a reader must know before any figure: that the totals are not the chain's, or that hours are missing. */
-function Doubts({ record: { isSameAsMeter, gaps } }: { record: LotRecord }) {
+function Doubts({
+  record: { isSameAsMeter, gaps, unassigned, unlisted = [], olderMonths = [] },
+}: {
+  record: LotRecord;
+}) {
   const words = useWords(serviceWords);
   const { language } = useLanguage();
-  const listMonths = (isPending: boolean) => {
-    const months = new Set(gaps.filter((gap) => gap.isPending === isPending).map(({ month }) => month));
-    return [...months].map((month) => dateText(monthOf(month).fromAt, language, "month")).join(words.comma);
-  };
-  const [pending, lacking] = [listMonths(true), listMonths(false)];
-  if (isSameAsMeter !== false && gaps.length === 0) return null;
+  const listMonths = (months: readonly string[]) =>
+    [...new Set(months)].map((month) => dateText(monthOf(month).fromAt, language, "month")).join(words.comma);
+  const listGaps = (isPending: boolean) =>
+    listMonths(gaps.filter((gap) => gap.isPending === isPending).map(({ month }) => month));
+  const [pending, lacking] = [listGaps(true), listGaps(false)];
+  const unlistedSec = unlisted
+    .map((hours) => spanEpochs(hours)!)
+    .reduce((sum, one) => sum + one.untilAt - one.fromAt, 0);
+  const unlistedMonths = unlisted.map(({ fromEpoch }) => monthNameOf(epochStartAt(BigInt(fromEpoch))));
+  if (isSameAsMeter !== false && gaps.length + unlisted.length + olderMonths.length === 0) return null;
   return (
     <Stack gap="xs" className="section">
       {isSameAsMeter === false && (
@@ -132,7 +141,18 @@ function Doubts({ record: { isSameAsMeter, gaps } }: { record: LotRecord }) {
       )}
       {gaps.length > 0 && (
         <Notice tone="warn" title={words.gaps}>
-          {pending !== "" && words.gapsPending(pending)} {lacking !== "" && words.gapsLacking(lacking)} {words.gapsHint}
+          {pending !== "" && words.gapsPending(pending)} {lacking !== "" && words.gapsLacking(lacking)}{" "}
+          {unassigned ? words.gapsMetered(formatDownBriefly(unassigned.downSec, language)) : words.gapsHint}
+        </Notice>
+      )}
+      {unlisted.length > 0 && (
+        <Notice tone="warn" title={words.unlisted}>
+          {words.unlistedHint(formatHours(unlistedSec, language), listMonths(unlistedMonths))}
+        </Notice>
+      )}
+      {olderMonths.length > 0 && (
+        <Notice tone="warn" title={words.older}>
+          {words.olderHint(listMonths(olderMonths))}
         </Notice>
       )}
     </Stack>

@@ -2,11 +2,19 @@ import { Table } from "@mantine/core";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import { HOUR_SEC } from "../../../../server/protocol/seconds.ts";
-import type { LotRecord } from "../../../../server/schemas/record.ts";
+import type { LotRecord, RecordRow } from "../../../../server/schemas/record.ts";
 import { Glyph } from "../../../components/Glyph.tsx";
 import { countText, dateText, numberText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { formatDown, formatHours, formatService, linkToOutage, subtractShown, type Figures } from "./figures.ts";
+import {
+  formatDown,
+  formatDownBriefly,
+  formatHours,
+  formatService,
+  linkToOutage,
+  subtractShown,
+  type Figures,
+} from "./figures.ts";
 import { serviceWords } from "./serviceWords.ts";
 
 // The cells of the service record's table. A row has a name, three cells of service, three of load, and two more.
@@ -29,7 +37,7 @@ export function WholeRow({ isOpen = false, children }: { isOpen?: boolean; child
 }
 
 interface FigureCellsProps {
-  figures: Figures;
+  figures: Figures & Pick<RecordRow, "formerHosts">;
   /** The GPU whose outage can be proven. A lot's totals have none. */
   of?: { lotId: string; deviceId: string };
   isMonth?: boolean;
@@ -40,7 +48,7 @@ interface FigureCellsProps {
 export function FigureCells({ figures, of, isMonth = false, isBad = false }: FigureCellsProps) {
   const words = useWords(serviceWords);
   const { language } = useLanguage();
-  const { service, isSealed, load, unknownHourCount } = figures;
+  const { service, isSealed, load, unknownHourCount, waitingSec, formerHosts = [] } = figures;
   if (service === null)
     return (
       <End span={6}>
@@ -66,6 +74,10 @@ export function FigureCells({ figures, of, isMonth = false, isBad = false }: Fig
         ) : (
           <b className={isBad ? "bad" : ""}>{formatDown(service.downSec, language)}</b>
         )}
+        {formerHosts.map(({ nodeId, downSec }) => (
+          <small key={nodeId}>{words.inFormerHost(formatDownBriefly(downSec, language), nodeId)}</small>
+        ))}
+        {waitingSec !== undefined && <small>{words.ofWaiting(formatDownBriefly(waitingSec, language))}</small>}
       </End>
       <End>
         {outage === null && <span className="dim">{words.none}</span>}

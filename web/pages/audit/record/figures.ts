@@ -1,7 +1,8 @@
 import { monthOf } from "../../../../server/protocol/calendar.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../../server/protocol/seconds.ts";
+import { availabilityBpsOf } from "../../../../server/protocol/telemetry/availability.ts";
 import type { LotRecord, RecordRow } from "../../../../server/schemas/record.ts";
-import { numberText, type Spoken } from "../../../format.ts";
+import { dateText, numberText, type Spoken } from "../../../format.ts";
 
 // The figures that the service record's page derives from the API's. One that nobody knows is null, never 0.
 
@@ -44,6 +45,13 @@ export function spanEpochs({ fromEpoch, toEpoch }: Pick<LotRecord, "fromEpoch" |
   return { fromAt: Number(fromEpoch) * HOUR_SEC, untilAt: (Number(toEpoch) + 1) * HOUR_SEC };
 }
 
+/** The start of the first and the end of the last of these hours, each with its day and time. */
+export function formatEnds(hours: Record<"fromEpoch" | "toEpoch", string>, language: Spoken): [string, string] {
+  const { fromAt, untilAt } = spanEpochs(hours)!;
+  const format = (at: number) => `${dateText(at, language)} ${dateText(at, language, "clock")}`;
+  return [format(fromAt), format(untilAt)];
+}
+
 /** A lot's life in whole days. What is unknown is rounded up, so that it never reads as nothing. */
 export function splitLife(commissionedAt: string, { fromAt, untilAt }: Period, gaps: LotRecord["gaps"]) {
   const gapHourCount = gaps.reduce((count, gap) => count + Number(gap.toEpoch) - Number(gap.fromEpoch) + 1, 0);
@@ -55,18 +63,41 @@ export function splitLife(commissionedAt: string, { fromAt, untilAt }: Period, g
 }
 
 /** The days of a month in which the record has a GPU; undefined if these are all of them. */
-export function countPartialDays(month: string, gpu: Pick<RecordRow, "fromAt" | "untilAt">, period: Period) {
+export function countPartialDays(
+  month: string,
+  gpu: Pick<RecordRow, "fromAt" | "untilAt" | "absences">,
+  period: Period,
+) {
   const whole = monthOf(month);
   const fromAt = Math.max(Number(whole.fromAt), period.fromAt, Number(gpu.fromAt));
   const untilAt = Math.min(Number(whole.untilAt), period.untilAt, Number(gpu.untilAt ?? Infinity));
-  const dayCount = Math.max(1, Math.ceil(untilAt / DAY_SEC) - Math.floor(fromAt / DAY_SEC));
+  const [firstDay, endDay] = [Math.floor(fromAt / DAY_SEC), Math.ceil(untilAt / DAY_SEC)];
+  const absentCount = (gpu.absences ?? []).reduce((count, hours) => {
+    const away = spanEpochs(hours)!;
+    const [from, end] = [Math.ceil(away.fromAt / DAY_SEC), Math.floor(away.untilAt / DAY_SEC)];
+    return count + Math.max(0, Math.min(end, endDay) - Math.max(from, firstDay));
+  }, 0);
+  const dayCount = Math.max(1, endDay - firstDay - absentCount);
   return dayCount * DAY_SEC < Number(whole.untilAt - whole.fromAt) ? dayCount : undefined;
 }
 
+/** Downtime without the waits for an auditor. Hosts and the worst GPUs are judged by it. */
+export function countFaultSec({ service, waitingSec }: Pick<Figures, "service" | "waitingSec">): number {
+  return Number(service?.downSec ?? 0) - Number(waitingSec ?? 0);
+}
+
+/** The lot's service in all hours that were read, with those that are unknown of its single GPUs. */
+export function addUnassigned({ total, unassigned }: Pick<LotRecord, "total" | "unassigned">) {
+  const add = (name: "owedSec" | "availableSec" | "downSec") =>
+    BigInt(total.service?.[name] ?? 0) + BigInt(unassigned?.[name] ?? 0);
+  const availabilityBps = availabilityBpsOf({ owedGpuSec: add("owedSec"), availableGpuSec: add("availableSec") });
+  return { downSec: add("downSec"), availabilityBps };
+}
+
 /** Whether a GPU is among those with an outage and more than twice the lot's average downtime. */
-export function isAmongWorst({ service }: Figures, { worst }: LotRecord["downtime"]): boolean {
-  if (!service?.longestOutage || worst.leastDownSec === null) return false;
-  return BigInt(service.downSec) >= BigInt(worst.leastDownSec);
+export function isAmongWorst(gpu: Figures, { worst }: LotRecord["downtime"]): boolean {
+  if (!gpu.service?.longestOutage || worst.leastDownSec === null) return false;
+  return countFaultSec(gpu) >= Number(worst.leastDownSec);
 }
 
 /** What a lot's totals leave for the GPUs that are not shown. It is unknown if a figure that is shown is. */
@@ -91,7 +122,9 @@ export function linkToOutage(lotId: string, deviceId: string, { fromEpoch, devic
 }
 
 /** The key of the text for GPUs without an outage. They were "never down" only if that is known of every second. */
-export function nameSpared(mostDownSec: string | null, gaps: LotRecord["gaps"]) {
-  if (Number(mostDownSec) > 0) return "noOutage";
-  return gaps.length > 0 ? "notDownSoFar" : "neverDown";
+export function nameSpared(mostDownSec: string | null, gaps: LotRecord["gaps"], waitingSec?: string) {
+  const hasWaits = waitingSec !== undefined;
+  if (Number(mostDownSec) > 0) return hasWaits ? "noOutageButWaits" : "noOutage";
+  if (gaps.length > 0) return hasWaits ? "noOutageButWaits" : "notDownSoFar";
+  return hasWaits ? "onlyWaits" : "neverDown";
 }
