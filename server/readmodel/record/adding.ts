@@ -55,7 +55,7 @@ export async function addFinalDays(store: Pick<Store, "db" | "transaction">, pla
     return planned.map((lot) => ({ ...stored.get(lot.lotId)!, ...lot })).filter(({ lotId }) => !failed.has(lotId));
   };
 
-  /** A rollback changes the hash of a month's last hour. An event that was found late changes the number of lists or standings. */
+  /** A rollback changes the hash of a month's last hour. An event that was found late changes one of the counts. */
   const openMarks = () => {
     const hashes = new Map<number, string | undefined>();
     return async ({ roots, standings }: Lot, epoch: number) => {
@@ -110,8 +110,8 @@ export async function addFinalDays(store: Pick<Store, "db" | "transaction">, pla
     let hasDropped = false;
     for (const lot of lots)
       for (const [month, { toEpoch, mark }] of Object.entries(lot.months)) {
-        // A mark of 0.9.0 lacks the last part.
         const isInSpan = lot.fromEpoch <= toEpoch && toEpoch <= lot.toEpoch;
+        // A mark of 0.9.0 lacks the last count.
         if (isInSpan && `${await markOf(lot, toEpoch)} `.startsWith(`${mark} `)) continue;
         await write(lot, (tx) => writeMonth(tx, lot, { month }));
         outdated.delete(nameMonth({ lot, month }));

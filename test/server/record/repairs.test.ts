@@ -120,6 +120,22 @@ describe("the service record of a lot whose list changes", () => {
       expect(await listDowntime()).to.deep.equal(["1: 9 5 4", "2: 5 2 3", "3: 0 0 0"]);
     });
 
+    it("no more hours than an attestation leaves that was found late", async () => {
+      await told.swap([1, 2, [3, 2]]);
+      await told.report(2, silence(3));
+      await told.attest();
+      await told.report(1, silence(3));
+      await finish();
+      const rename = (from: string, to: string) =>
+        told.store.db.query("update events set name = $2 where name = $1 and block > 5", [from, to]);
+      await rename("Attested", "Hidden");
+      await told.add();
+      expect((await listDowntime())[2]).to.equal("3: 3 3 0");
+      await rename("Hidden", "Attested");
+      await told.add();
+      expect((await listDowntime())[2]).to.equal("3: 3 2 1");
+    });
+
     it("the hours of all GPUs once level 1 has ended, unless the lot is frozen", async () => {
       await told.attest("1", at("01-31T04:30Z"));
       await told.swap([1, 2, [3, 2]]);
