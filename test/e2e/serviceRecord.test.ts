@@ -246,17 +246,18 @@ describe("a lot's service record", function () {
     const told = await openRepairs("01-30");
     const readTold = async () => {
       await tellRepairs(told);
-      // The third GPU is away for two days. It spends the first in another lot, and is down there for ten hours.
+      // The third GPU is away for two days. It spends 12 hours in another lot, and is down there for ten.
       const own = told.lot();
       await told.swap([[1, 3], [2, 3], 4]);
       await told.attest();
       await told.regroup([3], { isRetired: true });
+      for (const lot of [own, told.lot()]) told.goOnWith(lot);
       Object.assign(own, { numbers: [1, 2, 4] });
       await told.report(10, () => null);
-      await told.report(14);
+      await told.report(2);
       await told.tell("registry", "LotRetired", { lotId: "2" });
       told.goOnWith(own);
-      await told.report(24);
+      await told.report(36);
       await told.swap([[1, 3], [2, 3], 3]);
       await told.attest();
       Object.assign(own, { numbers: [1, 2, 3] });
@@ -265,6 +266,7 @@ describe("a lot's service record", function () {
       return [await told.readRecord(), await told.readPage()] as const;
     };
     const [own, { items, ...rest }] = await readTold().finally(() => told.stop());
+    expect(own.isSameAsMeter).to.equal(true);
     await page.route(/\/record$/, (route) => route.fulfill({ json: own }));
     await page.route(/\/record\/gpus/, (route) => {
       const deviceId = new URL(route.request().url()).searchParams.get("deviceId");
@@ -275,7 +277,7 @@ describe("a lot's service record", function () {
     const [moved, lent] = [1, 3].map((n) => items.find(({ name }) => name === nameGpu(n))!) as [RecordRow, RecordRow];
     await rowOf(lent).getByRole("button").click();
     await page.getByText(/It was not in the lot's list from Feb 3, 2026 .+ to Feb 5, 2026/).waitFor();
-    expect(await page.innerText("main")).to.match(/For 4 hours of February 2026, the server lacks a list/);
+    expect(await page.innerText("main")).to.match(/For 4 hours of Feb 2026, the server lacks a list/);
     expect(await page.locator(".answers").innerText()).to.match(/Waiting for an auditor\s+4 GPU-hours/);
     expect(await page.getByRole("group", { name: "Host 1" }).innerText()).to.contain("Since moved to host 3: 2 GPUs");
     expect(await rowOf(moved).innerText()).to.match(/5 h in host 1\s+2 h awaiting an auditor/);

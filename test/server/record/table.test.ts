@@ -57,7 +57,7 @@ describe("a GPU's row of the service record", () => {
     it(`names as its outage ${title}`, () => expect(readRow(life).service!.longestOutage).to.deep.equal(expected));
 
   it("is the same wherever its hours are split", () => {
-    const lives = ["ddwdddwd", "wdwdd-dw", "ddddd   ", "     dwd", "dwwwwddd", "d  d-h w"];
+    const lives = ["ddwdddwd", "wdwdd-dw", "ddddd   ", "     dwd", "dwwwwddd", "d  d-h w", "d~~dw~dd"];
     for (let first = 1; first < 7; first++)
       for (let second = first + 1; second < 8; second++) {
         const [{ gpus }, later] = [addUp(lives, 0, first - 1), addUp(lives, first, second - 1).gpus];
@@ -78,6 +78,12 @@ describe("a GPU's row of the service record", () => {
       [0, null, false, 4],
       [1, null, true, 2],
     ]);
+  });
+
+  it("has a wait as downtime that ends an outage, also if it is sealed", () => {
+    const row = readRow("s-~~--");
+    expect(row).to.include({ waitingSec: "7200", isSealed: true, load: null });
+    expect([row.service!.downSec, row.service!.longestOutage!.hourCount]).to.deep.equal(["18000", 2]);
   });
 
   it("has its absences, but none for hours that are yet to be read", () => {

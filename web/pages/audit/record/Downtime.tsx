@@ -67,11 +67,12 @@ export function Downtime({ record, chosenId, onChoose }: DowntimeProps) {
               <small>{describe(host)}</small>
             </div>
             <div className="service-tray">
-              {host.gpus.map(({ deviceId, deviceIndex, downSec, hasOutage, isWorst }) => (
+              {host.gpus.map(({ deviceId, deviceIndex, downSec, hasOutage, isWorst, movedToNodeId }) => (
                 <button
                   key={deviceId}
                   type="button"
                   data-kind={isWorst ? "worst" : hasOutage ? "some" : "none"}
+                  data-moved={movedToNodeId !== undefined}
                   aria-current={deviceId === chosenId}
                   aria-label={words.cell(deviceIndex + 1, down(downSec))}
                   title={words.cell(deviceIndex + 1, down(downSec))}
