@@ -7,7 +7,7 @@ import { describeRecord, listRows, placeGpus, summarise } from "../../../server/
 const NAME = "GPU-8A3C51DE-07B2-4F96-BD14-000000000001";
 const SPAN = { fromEpoch: 490_000, toEpoch: 490_001 };
 
-/** The record of lot 1: one GPU that worked for an hour, and was then down for one. */
+/** The record of lot 1: one GPU that worked for an hour, and was then down for one. Its row has every optional field. */
 export function sampleRecord(): Pick<Sources, "record" | "recordRows"> {
   const [sums, deviceId] = [openSums(), identityAnchor(NAME)];
   const times = { availableSec: 3600n, allocatedSec: 3600n, smActiveMilliSec: 1_800_000n, curtailedSec: 0n };
@@ -18,7 +18,13 @@ export function sampleRecord(): Pick<Sources, "record" | "recordRows"> {
   addHour(sums, { ...hour, epoch: 490_000, priorEpoch: 489_999, rows: new Map([[deviceId, row]]) });
   addHour(sums, { ...hour, epoch: 490_001, priorEpoch: 490_000, rows: new Map() });
   const gpus = placeGpus(sums.gpus, []);
-  const page = { items: listRows(gpus[0]!, [], []), next: null, earlierLots: [] };
+  const absences = [{ fromEpoch: "489000", toEpoch: "489001" }];
+  const repairs = { waitingSec: "3600", formerHosts: [{ nodeId: "2", downSec: "60" }], absentHourCount: 2, absences };
+  const page = {
+    items: listRows(gpus[0]!, [], []).map((gpu) => ({ ...gpu, ...repairs })),
+    next: null,
+    earlierLots: [],
+  };
   const record = describeRecord(1n, SPAN, [], summarise(gpus, sums.growth, 1));
   return {
     record: (lotId) => Promise.resolve(lotId === 1n ? record : undefined),
