@@ -12,7 +12,7 @@ import { openClosing, type Closing } from "../../server/base/closing.ts";
 import { pagesOf } from "../../server/base/pages.ts";
 import type { Builder } from "../../server/deploy/builder.ts";
 import { buildSystem } from "../../server/deploy/deploy.ts";
-import { contractsAt } from "../../server/protocol/contracts.ts";
+import { contractsAt, explainRevert } from "../../server/protocol/contracts.ts";
 import { CALL_DATA_BYTES } from "../../server/protocol/gasLimit.ts";
 import { filingCall, reportCall } from "../../server/protocol/telemetry/report.ts";
 import { TestStable__factory } from "../../types/factories/mocks/TestStable__factory.ts";
@@ -22,12 +22,14 @@ import { inventoryOf, lotsOf, registryCalls } from "../worlds/crowded.ts";
 import { FORKS, expectStated, startMeasuring, type Sent } from "./measuring.ts";
 
 const LOT_GPUS = 10_000n;
+/** Only on a local chain does the contract take reports that are too long for the node. */
+const [PUBLIC_ID, LOCAL_ID] = [11_155_111, 1337];
 const [ADMIN, AUDITOR] = [new Wallet(id("admin")), new Wallet(id("auditor"))];
 
 /** A deployment with 3f+1 oracles, whose reports the test writes itself. */
-async function deployed(fork: Fork, faultyCount: number, closing: Closing) {
+async function deployed(fork: Fork, faultyCount: number, closing: Closing, chainId = PUBLIC_ID) {
   const genesisAt = Number((START_EPOCH - 12n) * HOUR_SEC);
-  const { geth, provider, signed, gasOf, blockOf } = await startMeasuring({ fork, genesisAt }, closing);
+  const { geth, provider, signed, gasOf, blockOf } = await startMeasuring({ fork, genesisAt, chainId }, closing);
   await geth.fund([ADMIN.address, AUDITOR.address], 100n * WeiPerEther);
   const mined = async (call: Sent, wallet = ADMIN) =>
     (await gasOf(wallet, call)) ?? expect.fail(`the call ${call.data.slice(0, 10)} failed`);
@@ -133,13 +135,14 @@ describe("Reports on Geth", () => {
       expectStated(fork, `report whose lots are all new | ${most}`, (await w.file(most)).gas);
       const { report, gas } = await w.file(most);
       expectStated(fork, `report | ${most}`, gas);
+      await rejects(w.file(most + 1), (error) => explainRevert(error)?.code === "Telemetry_TooManyLots");
       await w.postBonds();
       expectStated(fork, `proof of two reports | ${most}`, await w.mined(await w.proofOf(report)));
       expect(await w.telemetry.haltedFromEpoch()).to.equal(report.epoch);
     });
 
     it(`under ${fork} cost what is stated, and end at 508 lots, or 504 for a proof`, async () => {
-      const w = await deployed(fork, 1, closing);
+      const w = await deployed(fork, 1, closing, LOCAL_ID);
       const totalGas = w.stepsGas.reduce((sum, gas) => sum + gas);
       expectStated(fork, "deployment |", totalGas);
       expectStated(fork, "its largest step |", Math.max(...w.stepsGas));
