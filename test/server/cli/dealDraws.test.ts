@@ -39,6 +39,10 @@ describe("rackbond deal, on a file with draws", () => {
     expect(book.match(/(?<=<sheet name=")\w+/g)).to.deep.equal(["Draws", "Months"]);
   });
 
+  it("keeps the headings of an ordinary report's tables", async () => {
+    expect((await report("deal.json", "--draw", "1")).out).to.match(/Of rent +Basis\n/);
+  });
+
   it("prints one draw's file, whose report has that draw's figures under the same flags", async () => {
     const flags = ["--json", "--target-cover", "1.5x", "--sale-price", "50%"];
     writeFileSync(join(folder, "third.json"), (await run("deal.json", "--draw", "3")).out);
