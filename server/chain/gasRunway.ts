@@ -107,6 +107,12 @@ export async function readGasRunway(
   return { address, balanceWei, hourCount: payableHourCount(balanceWei, duty, costs) };
 }
 
+/** What an empty key means, as a sentence. */
+export const GAS_CONSEQUENCES: Readonly<Record<GasDuty, string>> = {
+  oracle: "An oracle without gas still votes, but reports stop when no oracle can pay for them",
+  keeper: "A keeper without gas invoices no rent, and runs no payment date",
+};
+
 /** What is to be said about a key. `whose` begins the sentence, such as "the keeper's gas key". */
 export function gasFinding(
   whose: string,

@@ -1,13 +1,13 @@
 import { printable } from "../protocol/printable.ts";
-import type { CheckLine } from "../status/findings.ts";
+import { joinSentences, type CheckLine } from "../status/findings.ts";
 import { jsonText } from "./printer.ts";
 
 /** The lines for a terminal. They can hold other people's texts, which must not steer it. */
 export function checkText(lines: readonly CheckLine[]): string {
   const width = Math.max(...lines.map(({ subject }) => subject.length));
-  const shown = lines.map(({ state, subject, text, remedy }) => {
-    const said = remedy === undefined ? text : `${text}. ${remedy}`;
-    return `${printable(`${(state === "fail" ? "FAIL" : state).padEnd(4)}  ${subject.padEnd(width)}  ${said}`)}\n`;
+  const shown = lines.map((line) => {
+    const { state, subject } = line;
+    return `${printable(`${(state === "fail" ? "FAIL" : state).padEnd(4)}  ${subject.padEnd(width)}  ${joinSentences(line)}`)}\n`;
   });
   return shown.join("");
 }

@@ -1,7 +1,7 @@
 import { Type } from "typebox";
 
 import type { ApiClient } from "../base/apiClient.ts";
-import { gasFinding, payableHourCount, readGasCosts, type GasDuty } from "../chain/gasRunway.ts";
+import { GAS_CONSEQUENCES, gasFinding, payableHourCount, readGasCosts, type GasDuty } from "../chain/gasRunway.ts";
 import { connectFirst } from "../chain/provider.ts";
 import { contractsAt, type Contracts } from "../protocol/contracts.ts";
 import { parseDeployment } from "../protocol/deployment.ts";
@@ -69,7 +69,7 @@ export function gasWatch(api: ApiClient, rpc: string, wanted: GasKeys, nowMs: ()
           id: `gas/${address}`,
           subject: "GasLow",
           severity,
-          text: `${text}. ${remedy!}.`,
+          text: `${text}. ${duties.length === 1 ? GAS_CONSEQUENCES[duties[0]!] : "Whatever uses it sends nothing once it is empty"}. ${remedy!}.`,
           endText,
           page: "",
         });

@@ -7,7 +7,7 @@ import { readJsonFile } from "../base/jsonFile.ts";
 import { parseDeployment, type Deployment } from "../protocol/deployment.ts";
 import { printable } from "../protocol/printable.ts";
 import { checkNetwork, type Checked, type Known } from "../status/checks.ts";
-import type { CheckLine } from "../status/findings.ts";
+import { UNSEEN, joinSentences, type CheckLine } from "../status/findings.ts";
 import type { Notice } from "./notice.ts";
 import type { Findings } from "./outbox.ts";
 import type { WatchedNetwork } from "./settings.ts";
@@ -112,18 +112,20 @@ function readOwnDeployment(file: string): Deployment {
   }
 }
 
-function suspectFault({ subject, state, text, remedy, watch }: CheckLine): Fault[] {
+function suspectFault(line: CheckLine): Fault[] {
+  // Only a check that could not run fails without a consequence.
+  const { subject, state, text, consequence = UNSEEN, watch } = line;
   const key = watch?.key ?? (state === "fail" ? "failed" : undefined);
   if (key === undefined || (state !== "fail" && state !== "warn")) return [];
   const id = `network/${subject}/${key}`;
   const blinding = BLINDING.get(id);
-  const said = printable(`${blinding?.lead ?? subject}: ${text}.`);
+  const lead = blinding?.lead ?? subject;
   const notice: Notice = {
     id,
     subject: blinding === undefined ? "NetworkFault" : "Unwatched",
     severity: state === "fail" ? "critical" : "warning",
-    text: remedy === undefined ? said : `${said} ${printable(remedy)}.`,
-    endText: said,
+    text: printable(`${lead}: ${joinSentences({ ...line, consequence })}.`),
+    endText: printable(`${lead}: ${text}.`),
     page: "",
     isToldOnce: true,
   };

@@ -30,13 +30,13 @@ export async function archiveNotices(oracle: URL, nowAt = Date.now() / 1000): Pr
       notice(
         "lost",
         "critical",
-        `has lost the readings of ${counted(lostCount, "hour")}, and is asking its peers for them. If this lasts, read its log.`,
+        `has lost the readings of ${counted(lostCount, "hour")}, and is asking its peers for them. An hour that every archive has lost cannot be audited. If this lasts, read its log.`,
       ),
     repairedCount > 0 &&
       notice(
         "repaired",
         "warning",
-        `has repaired ${counted(repairedCount, "lost hour")} within the last day. Find out why its storage lost data.`,
+        `has repaired ${counted(repairedCount, "lost hour")} within the last day. Nothing is missing now, but more may be lost. Find out why its storage lost data.`,
       ),
     unfitCount > 0 &&
       notice(
@@ -45,7 +45,16 @@ export async function archiveNotices(oracle: URL, nowAt = Date.now() / 1000): Pr
         `could not archive ${counted(unfitCount, "Final hour")}. A report may be false. Read its log.`,
       ),
     nowAt - checkedAt > UNCHECKED_SEC &&
-      notice("unchecked", "warning", `has not checked its archive since ${utcText(String(checkedAt))}. Read its log.`),
-    figure("shared") > 0 && notice("shared", "warning", "shares its archive with another oracle. Give each its own."),
+      notice(
+        "unchecked",
+        "warning",
+        `has not checked its archive since ${utcText(String(checkedAt))}. A loss of readings would go unnoticed. Read its log.`,
+      ),
+    figure("shared") > 0 &&
+      notice(
+        "shared",
+        "warning",
+        "shares its archive with another oracle. One failure would cost both their copies. Give each its own.",
+      ),
   ].filter((one) => one !== false);
 }

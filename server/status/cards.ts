@@ -19,7 +19,11 @@ export function firmsOf(
   if (list === undefined) {
     const text = "not checked, because no list of their cards is published";
     const remedy = `Collect the cards of \`rackbond oracle init\`, ${REBUILD}`;
-    return { firms, findings: [{ state: "warn", text, remedy, watch: { key: "cards", needs: ["chain"] } }] };
+    const consequence = "A stopped oracle is noticed only when reports are late";
+    return {
+      firms,
+      findings: [{ state: "warn", text, consequence, remedy, watch: { key: "cards", needs: ["chain"] } }],
+    };
   }
 
   const unlisted = firms.filter(({ card }) => card === undefined);
@@ -31,6 +35,7 @@ export function firmsOf(
     findings.push({
       state: isWrong ? "fail" : "warn",
       text: `the list has no valid card of ${namesOf(unlisted)}, so that is not checked, and new agents send it nothing`,
+      consequence: "An oracle without a card can stop unnoticed, and its peers may not find it",
       remedy: `Get each missing card from \`rackbond oracle init\`, ${REBUILD}`,
       watch: { key: "cards", needs: ["chain"] },
     });
@@ -39,6 +44,7 @@ export function firmsOf(
     findings.push({
       state: "warn",
       text: `the list has a card of ${name} (${reportAddress}), which is no signer on the chain`,
+      consequence: "That oracle's vote does not count",
       remedy: `Finish the change of signers, or take that card out; then ${REBUILD}`,
       watch: { key: `${reportAddress}/noSigner`, needs: ["chain"] },
     });

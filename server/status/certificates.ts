@@ -93,6 +93,7 @@ export function judgeCertificates(ports: readonly ReadPort[], nowAt = Date.now()
       {
         state: "warn",
         text: leftSec > 0 ? `${whose} expires in ${spanText(leftSec)}` : `${whose} expired ${spanText(-leftSec)} ago`,
+        consequence: "Browsers, agents and oracles refuse a port whose certificate has expired",
         remedy: "Its firm renews it, and reloads its proxy",
         watch: { key: fingerprint, needs: sharing.map(({ url }) => url) },
       },

@@ -18,11 +18,12 @@ import {
   type GasKey,
 } from "./contracts.ts";
 import { differenceFindings } from "./differences.ts";
-import { checked, type CheckLine, type Finding } from "./findings.ts";
+import { ORACLE_CHECK, checked, type CheckLine, type Finding } from "./findings.ts";
 import { checkKeepers, listKeepers } from "./keepers.ts";
 import { chainFinding, isOfDeployment, isSameAddress, readNetwork, type Firm, type Network } from "./network.ts";
 import { askOracle, oracleFindings } from "./oracles.ts";
 import { newestReportOf, portalAway, portalFinding, type NewestReport } from "./portal.ts";
+import { QUORUM_KEY } from "./quorum.ts";
 
 // All checks of a network, for `rackbond deploy status` and `rackbond notify`. They only read.
 
@@ -34,7 +35,7 @@ export interface Target {
   /** The user's own list of cards. */
   readonly listFile?: string | undefined;
   readonly allowPrivate?: boolean | undefined;
-  /** The report address of the only oracle that matters. The platform's services and the reports are then left out. */
+  /** The report address of the only oracle that matters, besides the quorum. The platform's services are then left out. */
   readonly onlyOracle?: string | undefined;
   /** Whether the vaults' holdings are read too. A watcher's budget of requests has no room for that. */
   readonly checksVaults?: boolean;
@@ -90,6 +91,7 @@ export async function checkNetwork(target: Target, before: Known = {}): Promise<
     void (checks.Chain = () => ({
       state: "fail",
       text: messageOf(error),
+      consequence: "Reports, bonds and gas are not checked, and services that use only this node stand still",
       remedy: "Check the node and its address",
       watch: { key: "away", unknown: ["Chain"] },
     }));
@@ -165,10 +167,31 @@ function nameFirms({ deployment, network, portal, known }: Facts): { firms: Firm
     findings.push({
       state: "warn",
       text: "the portal does not serve the list of cards, so operators cannot find the oracles",
+      consequence: "New agents get no addresses for their readings",
       remedy: "The platform upgrades the API, and puts oracles.json beside its deployment file",
       watch: { key: "unpublished", needs: ["portal", "chain"] },
     });
   return { firms, findings: network === undefined ? [] : findings };
+}
+
+/** The fault of a firm whose own oracle cannot be asked. */
+function describeUnlisted(address: string, isSigner: boolean): Finding {
+  const watch = { key: "unlisted", unknown: ["Oracles"] };
+  if (isSigner)
+    return {
+      state: "fail",
+      text: `the oracle ${address} has no card in the list`,
+      consequence: "It is not watched, and new agents send it nothing",
+      remedy: "Its firm sends its card to the platform, which runs `rackbond deploy oracles`",
+      watch,
+    };
+  return {
+    state: "fail",
+    text: `the oracle ${address} is no signer on the chain`,
+    consequence: "Its vote does not count",
+    remedy: `Its firm runs ${ORACLE_CHECK}`,
+    watch,
+  };
 }
 
 /** Asks the oracles, and returns the checks that the facts allow. Adds the oracles that gave no answer to `unknown`. */
@@ -196,18 +219,16 @@ async function prepareChecks(target: Target, facts: Facts, unknown: Set<string>)
     if (silence !== undefined) unknown.add(`answer ${signer}`);
   }
   const watched = oracles.filter(isWatched);
+  const judged = oracleFindings(network, oracles, portal?.newest?.report.methodologyHash);
+  const isQuorum = ({ watch }: Finding) => watch?.key === QUORUM_KEY;
+  const isQuorumLost = (await judged.catch(() => [])).some(isQuorum);
   if (network !== undefined || watched.some(({ card }) => card !== undefined))
     checks.Oracles = async () => {
-      const found = await oracleFindings(network, oracles, portal?.newest?.report.methodologyHash);
+      const found = await judged;
       if (isWhole) return [...found, ...findings];
-      if (watched[0]?.card !== undefined)
-        return found.filter(({ watch }) => watch?.key?.startsWith(watched[0]!.signer));
-      return {
-        state: "fail",
-        text: `the oracle ${onlyOracle} ${watched.length === 0 ? "is no signer on the chain" : "has no card in the list"}`,
-        remedy: "Its firm runs `rackbond oracle check`",
-        watch: { key: "unlisted", unknown: ["Oracles"] },
-      };
+      const [own] = watched;
+      if (own?.card === undefined) return describeUnlisted(onlyOracle, own !== undefined);
+      return found.filter((one) => isQuorum(one) || one.watch?.key?.startsWith(own.signer));
     };
 
   const keepers = isWhole ? listKeepers(portal?.keeper) : [];
@@ -225,7 +246,7 @@ async function prepareChecks(target: Target, facts: Facts, unknown: Set<string>)
   if (portal !== undefined)
     checks.Keeper = () => checkKeepers({ status: portal.keeper, served: portal.served, network, gasHourCounts });
   if (network === undefined) return checks;
-  checks.Reports = () => reportFindings(network, portal?.newest);
+  checks.Reports = () => reportFindings(network, portal?.newest, isQuorumLost);
   checks.Bonds = () => bondFindings(network, watched);
   checks.Gas = async () => gasFindings(await gasKeys!);
   checks.Roles = () => roleFinding(network, portal?.server);

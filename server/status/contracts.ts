@@ -1,6 +1,13 @@
 import { Type } from "typebox";
 
-import { gasFinding, readGasCosts, readGasRunway, type GasDuty, type GasRunway } from "../chain/gasRunway.ts";
+import {
+  GAS_CONSEQUENCES,
+  gasFinding,
+  readGasCosts,
+  readGasRunway,
+  type GasDuty,
+  type GasRunway,
+} from "../chain/gasRunway.ts";
 import { ROLES } from "../deploy/governance.ts";
 import { TEST_SYMBOL } from "../deploy/parameters.ts";
 import { ZERO_BYTES32 } from "../protocol/bytes.ts";
@@ -15,6 +22,7 @@ import type { Server } from "./asking.ts";
 import { namesOf, spanText, type Firm, type Network } from "./network.ts";
 import { shortOracleBondsOf } from "./oracleBonds.ts";
 import type { NewestReport } from "./portal.ts";
+import { describeDeadline } from "./quorum.ts";
 
 // What the chain says about reports, bonds, gas and roles.
 
@@ -25,9 +33,12 @@ const OVERDUE_SEC = 3_600;
 const INCIDENTS = "docs/guide/running/incidents.md";
 
 export async function reportFindings(
-  { contracts: { telemetry, registry }, head }: Network,
+  network: Network,
   newest: NewestReport | undefined,
+  isQuorumLost: boolean,
 ): Promise<Finding[]> {
+  const { contracts, head } = network;
+  const { telemetry, registry } = contracts;
   const [lastEpoch, startEpoch, reportedUntilAt, haltedFromEpoch, configDigest, expiresAt, lotCount] =
     await Promise.all([
       telemetry.lastEpoch(),
@@ -43,6 +54,7 @@ export async function reportFindings(
       {
         state: "fail",
         text: "telemetry is halted",
+        consequence: "No report is accepted and no hourly rent is invoiced, so a deal that lives on it can default",
         remedy: `Follow ${INCIDENTS}`,
         watch: { key: "halted", unknown: ["Reports"] },
       },
@@ -52,6 +64,7 @@ export async function reportFindings(
       {
         state: "fail",
         text: "no set of oracles is in force, so no report is accepted",
+        consequence: await describeDeadline(network),
         remedy: `The administrator calls setConfig (${INCIDENTS})`,
         watch: { key: "config", unknown: ["Reports"] },
       },
@@ -66,8 +79,18 @@ export async function reportFindings(
     findings.push({
       state: waitedSec > OVERDUE_SEC ? "fail" : "warn",
       text: `the hour that ended ${spanText(waitedSec)} ago has no report`,
+      consequence: await describeDeadline(network),
       remedy: "Mend what the lines on oracles and gas name, or else have the firms read their logs",
       watch: { key: "late", unknown: ["coverage"] },
+    });
+  else if (isQuorumLost)
+    findings.push({
+      state: "warn",
+      text:
+        lastEpoch < startEpoch
+          ? "none yet, and none comes without a quorum"
+          : `${ended}, and no other is reported without a quorum`,
+      watch: { unknown: ["coverage", "skipped"] },
     });
   else if (lastEpoch < startEpoch)
     findings.push({ state: "todo", text: `none yet; the first comes a few minutes after ${utcText(dueAt)}` });
@@ -75,8 +98,9 @@ export async function reportFindings(
     findings.push({
       state: "warn",
       text: `${ended}, and was skipped`,
+      consequence: "That hour earns no hourly rent, and gives no credit for downtime",
       remedy: "Have the firms read their logs",
-      watch: { key: "skipped", unknown: ["coverage"] },
+      watch: { key: "skipped", needs: ["skipped"], unknown: ["coverage"] },
     });
   else if (counts === undefined)
     findings.push({
@@ -106,6 +130,7 @@ function coverageFinding(ended: string, report: NewestReport, lotCount: bigint):
   return {
     state: "warn",
     text,
+    consequence: "The missing GPUs count as down, which can cost rent and breach a covenant",
     remedy: "The operators run `rackbond agent check` on the hosts that are missing",
     watch: { key: "coverage", needs: ["coverage"] },
   };
@@ -125,6 +150,7 @@ export async function bondFindings(
     findings.push({
       state: "warn",
       text: `the bond of ${namesOf(lacking)} is missing, too small or being withdrawn`,
+      consequence: "A false report would cost that firm less than it should",
       remedy: "Its firm runs `rackbond oracle bond`",
       watch: { key: "short" },
     });
@@ -162,11 +188,12 @@ export async function readGasKeys({ provider, contracts }: Network, keys: readon
 }
 
 export function gasFindings(keys: readonly ReadGasKey[]): Finding[] {
-  const known = keys.flatMap(({ name, holder, runway }) => (runway === undefined ? [] : { name, holder, runway }));
+  const known = keys.flatMap(({ runway, ...key }) => (runway === undefined ? [] : { ...key, runway }));
   const unknown = keys.filter(({ runway }) => runway === undefined);
   const findings: Finding[] = known
-    .map(({ name, holder, runway }) => ({
+    .map(({ name, holder, duty, runway }) => ({
       ...gasFinding(`the gas key of ${name}`, runway),
+      consequence: GAS_CONSEQUENCES[duty],
       watch: { key: holder, needs: [`gas ${holder}`] },
     }))
     .filter(({ state }) => state !== "ok");

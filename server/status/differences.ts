@@ -23,6 +23,7 @@ export function differenceFindings(own: Deployment, served: Deployment): Finding
     findings.push({
       state: "fail",
       text: `it gives its users other addresses than the file for ${shorten(faults.map(describeDifference))}`,
+      consequence: "Its users may be sending money to the wrong contracts",
       remedy: "The platform checks at once which is right, and gives the API that deployment file",
       watch: { key: "addresses" },
     });

@@ -12,6 +12,8 @@ import { isOfDeployment, type Network } from "./network.ts";
 // The keepers that the platform's API asks, and whether they serve every facility.
 
 const CREATIONS = [...OWNERLESS_CREATIONS, "createWithOwnership"] as const;
+const IDLE = "Unless another keeper runs, no rent is invoiced, no payment date is run, and prices go stale";
+const UNWATCHED = "A facility that no keeper serves goes unnoticed";
 
 /** A keeper as the API last heard it. */
 export interface Keeper extends KeeperAnswer {
@@ -42,6 +44,7 @@ export async function checkKeepers({ status, served, network, gasHourCounts }: K
       {
         state: "warn",
         text: "not checked, because the API does not ask it",
+        consequence: "A stopped keeper goes unnoticed",
         remedy: `The platform ${status === undefined ? "upgrades both, and " : ""}sets RACKBOND_KEEPER_PORT for the keeper and RACKBOND_KEEPER_URL for the API`,
         watch: { key: "unset", unknown: ["Keeper"] },
       },
@@ -53,6 +56,7 @@ export async function checkKeepers({ status, served, network, gasHourCounts }: K
     {
       state: "warn",
       text: `its facilities are not checked: ${messageOf(error)}`,
+      consequence: UNWATCHED,
       watch: { key: "facilities", needs: ["chain"], unknown: ["facilities"] },
     },
   ]);
@@ -70,6 +74,7 @@ function judgeKeeper(
     return {
       state: "fail",
       text: `${name} does not answer the API, so invoices, payments and deadlines may be waiting`,
+      consequence: "Prices also go stale without a keeper, which stops loans and liquidations",
       remedy: "The platform starts `rackbond keeper`, or checks that RACKBOND_KEEPER_URL leads to its port",
       watch: { key: `${index}/silent`, unknown: [answer] },
     };
@@ -77,6 +82,7 @@ function judgeKeeper(
     return {
       state: "fail",
       text: `${name} serves another deployment`,
+      consequence: IDLE,
       remedy: "The platform gives it the API's deployment file, and restarts it",
       watch: { key: `${index}/deployment`, needs: [answer] },
     };
@@ -88,6 +94,7 @@ function judgeKeeper(
   return {
     state: obstacle === "starting" ? "warn" : "fail",
     text: `${name} runs, but ${KEEPER_OBSTACLES[obstacle]}`,
+    consequence: IDLE,
     remedy:
       obstacle === "gas"
         ? `Send ETH to ${gasAddress}`
@@ -116,6 +123,7 @@ async function findUnserved(network: Network, served: Deployment, keepers: reado
       {
         state: "warn",
         text: `${text}, because ${unknown.name} does not list its facilities`,
+        consequence: UNWATCHED,
         remedy: "The platform upgrades the keeper and the API",
         watch: { key: "facilities", needs: ["chain"], unknown: ["facilities"] },
       },
@@ -123,10 +131,11 @@ async function findUnserved(network: Network, served: Deployment, keepers: reado
   }
   return open.map(({ address, state }) => {
     const isPaying = PAYING_STATES.includes(state);
-    const consequence = isPaying ? "so its payment dates do not run" : "which needs one before it pays";
+    const need = isPaying ? "so its payment dates do not run" : "which needs one before it pays";
     return {
       state: isPaying ? "fail" : "warn",
-      text: `no keeper serves the facility ${address}, ${consequence}`,
+      text: `no keeper serves the facility ${address}, ${need}`,
+      consequence: "Its investors are not paid until a keeper serves it, or somebody sends its calls by hand",
       remedy:
         "The platform gives the keeper the newest deployment file. If another keeper serves it, it adds that one to the API's RACKBOND_KEEPER_URL",
       watch: { key: address.toLowerCase(), needs: ["chain", "facilities"] },

@@ -46,6 +46,8 @@ export function chainFinding({ deployment: { chainId }, head, headAgeSec }: Netw
     return {
       state: "fail",
       text: `${text}, which is ${spanText(headAgeSec)} old`,
+      consequence:
+        "If the chain has stopped, nothing is reported or paid. If only the node has, late reports stay unseen",
       remedy: "Check the node, this machine's clock, and whether the chain has stopped",
       // An old block shows neither late reports nor a server's lag.
       watch: { key: "behind", unknown: ["chain", "Reports"] },
@@ -54,6 +56,7 @@ export function chainFinding({ deployment: { chainId }, head, headAgeSec }: Netw
     return {
       state: "warn",
       text: `${text}, which is ${spanText(-headAgeSec)} ahead of this machine's clock`,
+      consequence: "Services on this machine act late, and an oracle here may refuse readings",
       remedy: "Run an NTP client on this machine",
       watch: { key: "clock" },
     };

@@ -2,7 +2,7 @@ import { codeOf, messageOf } from "../base/failure.ts";
 import { parseDeployment } from "../protocol/deployment.ts";
 import { plural } from "../protocol/plural.ts";
 import { ORACLE_STATUS_PATH, OracleStatusSchema, type OracleStatus, type PeerState } from "../schemas/status.ts";
-import type { Finding } from "./findings.ts";
+import { ORACLE_CHECK, type CheckState, type Finding, type Watch } from "./findings.ts";
 import { serverAt } from "./asking.ts";
 import {
   CLOCK_SEC,
@@ -14,6 +14,7 @@ import {
   type Firm,
   type Network,
 } from "./network.ts";
+import { countQuorum, describeAbsence, describeLostQuorum } from "./quorum.ts";
 
 // Asks each oracle at the public address of its card, and compares the answers.
 
@@ -24,13 +25,26 @@ export interface Asked extends Firm {
   readonly aheadSec?: number;
   /** Why its public port gave no answer. */
   readonly silence?: string;
-  readonly finding?: Finding;
+  readonly finding?: Fault;
+}
+
+/** One oracle's fault. Without a consequence of its own, it has that of an absent oracle, which depends on the others. */
+export interface Fault {
+  readonly state: CheckState;
+  readonly text: string;
+  readonly consequence?: string;
+  readonly remedy: string;
+  readonly stopsVote?: true;
+  readonly watch: Watch & { readonly key: string };
 }
 
 type Answering = Asked & { readonly status: OracleStatus };
 
 const NEW_CARD = "`rackbond oracle init`, and sends the new card to the platform";
-const CHECK = "`rackbond oracle check`";
+const UNCHECKED = "It could stop unnoticed";
+const NO_READINGS = "Agents cannot give it their readings, so it depends on its peers for them";
+
+const isAnswering = (one: Asked): one is Answering => one.status !== undefined;
 
 export async function askOracle(
   { deployment }: Pick<Network, "deployment">,
@@ -39,11 +53,12 @@ export async function askOracle(
 ): Promise<Asked> {
   const { card, name, signer } = firm;
   if (card === undefined) return firm;
-  const without = (state: Finding["state"], text: string, remedy: string) => ({
+  const without = (state: CheckState, text: string, remedy: string): Asked => ({
     ...firm,
     finding: {
       state,
       text,
+      ...(state === "warn" && { consequence: UNCHECKED }),
       remedy,
       watch: { key: `${signer}/address`, needs: [`card ${signer}`, `answer ${signer}`] },
     },
@@ -85,21 +100,26 @@ export async function oracleFindings(
   all: readonly Asked[],
   reportedHash: string | undefined,
 ): Promise<Finding[]> {
-  const answering = all.filter((one): one is Answering => one.status !== undefined);
+  const answering = all.filter(isAnswering);
   const methodologies = methodologyFindings(answering, reportedHash);
   const each = await Promise.all(
     all.map(async (one) => {
-      const findings = [
-        one.finding,
-        ...(one.status === undefined ? [] : await ownFindings(network, one as Answering)),
-        methodologies.get(one.signer),
-        ...reachFindings(one, answering),
-      ];
-      return { one, findings: findings.filter((finding) => finding !== undefined) };
+      const own = isAnswering(one) ? await ownFindings(network, one) : [];
+      const found = [one.finding, ...own, methodologies.get(one.signer), ...reachFindings(one, answering)];
+      const isOut = own.some(({ stopsVote }) => stopsVote) || isCutOff(one, all);
+      const faults = found.filter((fault) => fault !== undefined);
+      return { ...one, faults, isOut, methodologyHash: one.status?.methodologyHash };
     }),
   );
-  const findings = each.flatMap((one) => one.findings);
-  const well = each.filter(({ one, findings: own }) => one.status !== undefined && own.length === 0);
+  const quorum = countQuorum(each);
+  const findings = each.flatMap(({ faults }) => faults.map((fault) => completeFault(fault, describeAbsence(quorum))));
+  if (quorum.isLost && all.length > 0) {
+    const out = each.filter(({ isOut }) => isOut);
+    const isChainNeeded = out.some(({ faults }) => faults.some(({ watch }) => watch.key.endsWith("/lag")));
+    const needs = [...out.map(({ signer }) => `card ${signer}`), ...(isChainNeeded ? ["chain"] : [])];
+    return [await describeLostQuorum(network, quorum, needs), ...findings];
+  }
+  const well = each.filter(({ status, faults }) => status !== undefined && faults.length === 0);
   if (well.length === 0) return findings;
   if (network === undefined)
     return [
@@ -109,7 +129,7 @@ export async function oracleFindings(
       },
       ...findings,
     ];
-  const versions = new Intl.ListFormat("en-GB").format(new Set(well.map(({ one }) => one.status!.version)));
+  const versions = new Intl.ListFormat("en-GB").format(new Set(well.map(({ status }) => status!.version)));
   const counts = `${well.length} of ${all.length} ${plural(well.length, "runs", "run")} ${versions}`;
   const text =
     well.length === all.length
@@ -118,11 +138,35 @@ export async function oracleFindings(
   return [{ state: "ok", text }, ...findings];
 }
 
-async function ownFindings(
+function completeFault({ stopsVote: _, state, text, consequence, ...rest }: Fault, ofAbsence: string): Finding {
+  return { state, text, consequence: consequence ?? ofAbsence, ...rest };
+}
+
+/** What the ready signers say about an oracle's peer port. One that is not ready may only repeat an old result. */
+export function askWitnesses(signer: string, all: readonly Asked[]): { isReached: boolean; failing: Asked[] } {
+  const witnesses = all
+    .filter(isAnswering)
+    .filter((one) => one.signer !== signer && one.status.isSigner && one.status.blockCount !== null);
+  const failing = witnesses.filter((one) => !["reached", "unknown"].includes(peerStateAt(one, signer)));
+  return { isReached: witnesses.some((one) => peerStateAt(one, signer) === "reached"), failing };
+}
+
+/** An oracle whose public address is down still votes for as long as a peer reaches it. */
+function isCutOff({ signer, silence, finding }: Asked, all: readonly Asked[]): boolean {
+  const { isReached, failing } = askWitnesses(signer, all);
+  return !isReached && (silence !== undefined || finding?.state === "fail" || failing.length > 0);
+}
+
+function peerStateAt({ status }: Answering, signer: string): PeerState {
+  return status.peers.find((peer) => isSameAddress(peer.signer, signer))?.state ?? "unknown";
+}
+
+/** The faults that an oracle's own status shows. */
+export async function ownFindings(
   network: Network | undefined,
   { signer, name, card, status, aheadSec = 0 }: Answering,
-): Promise<Finding[]> {
-  const findings: Finding[] = [];
+): Promise<Fault[]> {
+  const findings: Fault[] = [];
   const watch = (key: string, ...needs: string[]) => ({
     key: `${signer}/${key}`,
     needs: [`status ${signer}`, ...needs],
@@ -133,21 +177,24 @@ async function ownFindings(
     findings.push({
       state: "fail",
       text: `${name} is not ready: it lacks its database, its node or some events`,
-      remedy: `Its firm reads its log, and runs ${CHECK}`,
+      remedy: `Its firm reads its log, and runs ${ORACLE_CHECK}`,
+      stopsVote: true,
       watch: watch("unready"),
     });
   else if (lag !== undefined)
     findings.push({
       state: "warn",
       text: `${name} is ${lag}`,
-      remedy: "Its firm checks its node",
+      remedy: `Its firm checks its node, and runs ${ORACLE_CHECK}`,
+      stopsVote: true,
       watch: watch("lag", "chain"),
     });
   else if (!status.isSigner)
     findings.push({
       state: "warn",
       text: `${name} has not read yet that it is a signer`,
-      remedy: `If this lasts, its firm runs ${CHECK}`,
+      remedy: `If this lasts, its firm runs ${ORACLE_CHECK}`,
+      stopsVote: true,
       watch: watch("unaware"),
     });
   // This machine's clock or the newest block can be the one that is off, so an oracle is wrong only against both.
@@ -155,13 +202,15 @@ async function ownFindings(
     findings.push({
       state: "fail",
       text: `the clock of ${name} is ${spanText(Math.abs(aheadSec))} ${aheadSec > 0 ? "ahead" : "behind"}`,
+      consequence: "It may refuse readings, and vote too early or too late",
       remedy: "Its firm runs an NTP client on that machine",
       watch: watch("clock", "chain"),
     });
-  if (!isSameAddress(status.gasAddress, card!.gasAddress))
+  if (card !== undefined && !isSameAddress(status.gasAddress, card.gasAddress))
     findings.push({
       state: "warn",
-      text: `${name} pays with ${status.gasAddress}, but its card names ${card!.gasAddress}, which others fund and watch`,
+      text: `${name} pays with ${status.gasAddress}, but its card names ${card.gasAddress}, which others fund and watch`,
+      consequence: "Its gas can run out although the other key is funded",
       remedy: `Its firm runs ${NEW_CARD}`,
       watch: watch("gasAddress"),
     });
@@ -169,7 +218,7 @@ async function ownFindings(
 }
 
 /** By signer: those whose methodology is not that of most others. In a tie, all are named. */
-function methodologyFindings(answering: readonly Answering[], reportedHash: string | undefined): Map<string, Finding> {
+function methodologyFindings(answering: readonly Answering[], reportedHash: string | undefined): Map<string, Fault> {
   const weightOf = (hash: string) =>
     answering.filter(({ status }) => status.methodologyHash === hash).length + (hash === reportedHash ? 0.5 : 0);
   const hashes = [...new Set(answering.map(({ status }) => status.methodologyHash))];
@@ -188,11 +237,10 @@ function methodologyFindings(answering: readonly Answering[], reportedHash: stri
 }
 
 /** What the other oracles say about this one's peer port. A stopped oracle gets one line, not one for each port. */
-function reachFindings({ signer, name, card, silence }: Asked, answering: readonly Answering[]): Finding[] {
-  const stateOf = ({ status }: Answering) => status.peers.find((peer) => isSameAddress(peer.signer, signer))?.state;
+function reachFindings({ signer, name, card, silence }: Asked, answering: readonly Answering[]): Fault[] {
   const askers = answering.filter((one) => one.signer !== signer && one.status.isSigner);
-  const byState = Map.groupBy(askers, (one) => stateOf(one) ?? "unknown");
-  const isReached = byState.has("reached");
+  const byState = Map.groupBy(askers, (one) => peerStateAt(one, signer));
+  const { isReached } = askWitnesses(signer, answering);
   const watch = { key: `${signer}/silent`, needs: [`card ${signer}`] };
   if (silence !== undefined)
     return [
@@ -200,25 +248,29 @@ function reachFindings({ signer, name, card, silence }: Asked, answering: readon
         ? {
             state: "fail",
             text: `${name} does not answer at its public address (${silence}), although its peers last reached it`,
+            consequence: `${NO_READINGS}. If it has stopped, it does not vote either`,
             remedy: "Its firm starts the oracle if it has just stopped, or else checks its proxy and firewall",
             watch,
           }
         : {
             state: "fail",
             text: `${name} does not answer (${silence})`,
-            remedy: `Its firm starts \`rackbond oracle\`, or reads its log and runs ${CHECK}`,
+            remedy: `Its firm starts \`rackbond oracle\`, or reads its log and runs ${ORACLE_CHECK}`,
             watch,
           },
     ];
   const port = `the peer port of ${name}`;
   const theirList = "copy the platform's newest oracles.json, or correct RACKBOND_PEERS";
   const words = (who: string): Record<Exclude<PeerState, "reached">, [text: string, remedy: string]> => ({
-    unknown: [`${port} has not been checked by ${who} yet`, `If this lasts for a minute, have ${who} run ${CHECK}`],
+    unknown: [
+      `${port} has not been checked by ${who} yet`,
+      `If this lasts for a minute, have ${who} run ${ORACLE_CHECK}`,
+    ],
     silent: [
       `${port} is closed to ${who}`,
       isReached
         ? `Others reach it, so have ${name} check its firewall, and have ${who} ${theirList}`
-        : `Its firm opens ${card?.peerUrl ?? "it"} to the other oracles, and checks RACKBOND_PEER_PORT and its proxy`,
+        : `Its firm opens ${card?.peerUrl ?? "it"} to the other oracles, and checks RACKBOND_PEER_PORT and its proxy. If they are in order, its voting process may hang, so it runs ${ORACLE_CHECK}`,
     ],
     refused: [`${port} refuses the token of ${who}`, `Have ${name} check that it follows this deployment's chain`],
     wrongPort: [
@@ -228,12 +280,15 @@ function reachFindings({ signer, name, card, silence }: Asked, answering: readon
     noAddress: [`the address of ${port} is not known to ${who}`, `Have ${who} ${theirList}`],
     itself: [`the address of ${port} leads ${who} back to itself`, `Have ${who} ${theirList}`],
   });
-  return [...byState].flatMap(([state, group]) => {
+  return [...byState].flatMap(([state, group]): Fault | [] => {
     if (state === "reached") return [];
     const [text, remedy] = words(namesOf(group))[state];
     const key = `${signer}/peer/${state}`;
     const needs = [`answer ${signer}`, ...group.map((one) => `status ${one.signer}`)];
-    if (state === "unknown") return { state: "warn", text, remedy, watch: { key, needs, unknown: [`peer ${signer}`] } };
-    return { state: "fail", text, remedy, watch: { key, needs: [...needs, `peer ${signer}`] } };
+    const weakened = { consequence: "These oracles may not hear each other, so reports can stop if another one fails" };
+    if (state === "unknown")
+      return { state: "warn", text, ...weakened, remedy, watch: { key, needs, unknown: [`peer ${signer}`] } };
+    const own = { key, needs: [...needs, `peer ${signer}`] };
+    return { state: "fail", text, ...(isReached && weakened), remedy, watch: own };
   });
 }

@@ -36,6 +36,8 @@ export function portalAway(error: unknown): Finding {
   return {
     state: "fail",
     text: messageOf(error),
+    consequence:
+      "Reports and payments need no portal, but its pages, orders and lease drafts are out of reach, and deadlines are not watched",
     remedy: "Check the portal's address. The platform starts `rackbond api`, or reads its log",
     watch: { key: "away", unknown: ["Portal"] },
   };
@@ -51,6 +53,7 @@ export async function portalFinding(
     return {
       state: "fail",
       text: "it lacks the published readings of the newest report, so it has no proofs and cannot tell which hosts are missing",
+      consequence: "Operators do not hear of a dead host from it",
       remedy: "The platform sets the API's RACKBOND_FILES to the files of an oracle that runs, and restarts the API",
       watch: { key: "readings" },
     };
@@ -61,6 +64,7 @@ export async function portalFinding(
     return {
       state: "warn",
       text: `it is ${lag}`,
+      consequence: "Its pages and deadlines show an old state",
       remedy: "The platform checks the API's node",
       watch: { key: "lag", needs: ["chain"] },
     };

@@ -12,13 +12,14 @@ import { memorySigner } from "../../server/keys/signer.ts";
 import { openPeerProbes } from "../../server/oracle/peerProbe.ts";
 import { tokenCheck, tokenSigner } from "../../server/oracle/peerToken.ts";
 import { signCard } from "../../server/protocol/oracleCards.ts";
+import { ballotDomain } from "../../server/protocol/telemetry/ballot.ts";
 import type { Sources } from "../../server/readmodel/readmodel.ts";
 import { ProblemSchema } from "../../server/schemas/api.ts";
 import type { KeeperProbe, OracleStatus } from "../../server/schemas/status.ts";
 import { sampleSources } from "../server/api/sample.ts";
 import { testConfig } from "../server/testConfig.ts";
 import type { startDeployed } from "./deployed.ts";
-import { DOMAIN, openPeerPort, signingWith } from "./peerPorts.ts";
+import { openPeerPort, signingWith } from "./peerPorts.ts";
 
 // The ports of four oracles, a keeper and a portal around the world "deployed", in this process. The oracles probe each
 // other's real peer ports, but do not vote, and the portal's read model is a sample.
@@ -43,20 +44,21 @@ export async function openCheckedNetwork({
     Promise.resolve({ status: "ready", blockCount, lastEpoch: null, chainId: service.chainId } as const);
   const wallets = cast.oracles.toSorted((a, b) => (BigInt(a.address) < BigInt(b.address) ? -1 : 1));
   const signers = () => wallets.map(({ address }) => address);
+  const domain = ballotDomain(BigInt(chainId), addresses.telemetry);
   const places: { url: string }[] = [];
 
   const openFirm = async (wallet: Wallet, index: number) => {
     const [name, reportAddress] = [`Firm ${"ABCD"[index]!}`, wallet.address];
     const gasAddress = new Wallet(id(name)).address;
     await setBalance(gasAddress, "10");
-    const tokens = tokenCheck(DOMAIN, signers);
+    const tokens = tokenCheck(domain, signers);
     const peerPort = await openPeerPort({ peer: { inventory: () => Promise.resolve([]) }, tokens } as never);
     places[index] = { url: peerPort.url };
     const probes = openPeerProbes({
       address: reportAddress,
       signers,
       places: () => places,
-      signToken: tokenSigner(DOMAIN, signingWith(wallet)),
+      signToken: tokenSigner(domain, signingWith(wallet)),
       ownChallenge: () => tokens.challenge(),
       log: () => undefined,
     });

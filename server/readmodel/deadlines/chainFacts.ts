@@ -2,6 +2,7 @@ import { silentFromAtOf, stalledRentOf } from "../../actions/due/stalledRent.ts"
 import { sum } from "../../protocol/bigints.ts";
 import { trial, type Contracts } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
+import { readReportDeadlineAt } from "../../protocol/telemetry/deadline.ts";
 import { DAY_SEC, EPOCH_SEC } from "../../protocol/units.ts";
 import type { Facility } from "../../schemas/api.ts";
 
@@ -54,6 +55,6 @@ export async function silenceOf(contracts: Contracts) {
   if (silentAt === undefined) return undefined;
   const { telemetry } = contracts;
   const [silenceSec, maxDelaySec] = await Promise.all([telemetry.SILENCE_SEC(), telemetry.maxDelaySec()]);
-  const tooLateAt = silentAt - silenceSec;
-  return { lateAt: Number(tooLateAt - maxDelaySec / 2n), tooLateAt: Number(tooLateAt), silentAt: Number(silentAt) };
+  const [lateAt, tooLateAt] = [silentAt - silenceSec - maxDelaySec / 2n, await readReportDeadlineAt(telemetry)];
+  return { lateAt: Number(lateAt), tooLateAt: Number(tooLateAt), silentAt: Number(silentAt) };
 }

@@ -35,7 +35,8 @@ describe("rackbond deploy status", () => {
       `${state} ${subject} ${text}. ${remedy}`.trim(),
     );
     const starting = (start: string) => lines.filter((line) => line.startsWith(start));
-    return { failed: starting("fail"), starting };
+    const consequences = checks.flatMap(({ state, consequence }) => (state === "fail" ? String(consequence) : []));
+    return { failed: starting("fail"), starting, consequences };
   };
   const expectLines = (lines: readonly string[], ...patterns: RegExp[]) => {
     expect(lines, lines.join("\n")).to.have.length(patterns.length);
@@ -63,9 +64,45 @@ describe("rackbond deploy status", () => {
     const { publicPort, peerPort } = network.firms[1]!;
     await Promise.all([publicPort.close(), peerPort.close()]);
     await network.probe();
-    const { failed, starting } = await check();
+    const { failed, starting, consequences } = await check();
+    expect(consequences).to.deep.equal(["Reports go on, but stop if 1 more oracle fails"]);
     expectLines(failed, /^fail Oracles Firm B does not answer \(.*ECONNREFUSED\)\. Its firm starts `rackbond oracle`/);
     expectLines(starting("ok Oracles"), /3 of 4 run/);
+  });
+
+  describe("without a quorum", () => {
+    type Firm = CheckedNetwork["firms"][number];
+    const FAULTS: Record<string, (firm: Firm) => unknown> = {
+      "has stopped": ({ publicPort, peerPort }) => Promise.all([publicPort.close(), peerPort.close()]),
+      "is not ready": ({ changed }) => (changed.blockCount = null),
+      "does not know that it signs": ({ changed }) => (changed.isSigner = false),
+      "has another methodology": ({ changed }) => (changed.methodologyHash = id("other")),
+      "has a closed peer port": ({ peerPort }) => peerPort.close(),
+    };
+    for (const [fault, cause] of Object.entries(FAULTS))
+      it(`gives the deadline and promises nothing, if one oracle has stopped and another ${fault}`, async () => {
+        await FAULTS["has stopped"]!(network.firms[1]!);
+        await cause(network.firms[2]!);
+        await network.probe();
+        const { code, out } = await run(await network.openPortal());
+        expect(code).to.equal(1);
+        expect(out).to.match(
+          /^FAIL +Oracles +no quorum: 2 of 4 can vote together, and 3 are needed\. No report is made\. Unless reports resume by 2026-01-04 01:00 UTC, in 3 days,/m,
+        );
+        expect(out).to.contain("none yet, and none comes without a quorum");
+        expect(out).to.not.match(/^ok +(?:Oracles|Reports)|the first comes|Reports go on/m);
+      });
+
+    it("is not said of oracles whose peers still reach them", async () => {
+      await Promise.all(network.firms.slice(2).map(({ publicPort }) => publicPort.close()));
+      expectLines((await check()).failed, /Firm C .* peers last reached it/, /Firm D .* peers last reached it/);
+    });
+
+    it("is said although the last word of a hanging oracle was that it reached them", async () => {
+      for (const firm of network.firms.slice(1)) await FAULTS["has stopped"]!(firm);
+      network.firms[0]!.changed.blockCount = null;
+      expect((await check()).failed[0]).to.contain("no quorum: 0 of 4");
+    });
   });
 
   it("names a closed peer port, and tells it from one firm's wrong address", async () => {
@@ -76,7 +113,7 @@ describe("rackbond deploy status", () => {
     expectLines((await check(api)).failed, /the peer port of Firm C is closed to Firm A\. Others reach it/);
     await network.probe();
     expect((await check(api)).failed).to.deep.equal([
-      `fail Oracles the peer port of Firm C is closed to Firm A, Firm B and Firm D. Its firm opens ${peerUrl} to the other oracles, and checks RACKBOND_PEER_PORT and its proxy`,
+      `fail Oracles the peer port of Firm C is closed to Firm A, Firm B and Firm D. Its firm opens ${peerUrl} to the other oracles, and checks RACKBOND_PEER_PORT and its proxy. If they are in order, its voting process may hang, so it runs \`rackbond oracle check\``,
     ]);
   });
 
@@ -95,7 +132,8 @@ describe("rackbond deploy status", () => {
   it("names all oracles if two methodologies have as many", async () => {
     for (const { changed } of network.firms.slice(2)) changed.methodologyHash = id("other");
     const { failed, starting } = await check();
-    expect([failed.length, starting("ok Oracles")]).to.deep.equal([4, []]);
+    expect([failed.length, starting("ok Oracles")]).to.deep.equal([5, []]);
+    expect(failed[0]).to.contain("no quorum: 2 of 4");
   });
 
   it("names empty gas keys, also the keeper's, and the key that an oracle uses instead of its card's", async () => {
@@ -245,7 +283,11 @@ describe("rackbond deploy status", () => {
     const snapshot = (await world.provider.send("evm_snapshot", [])) as string;
     await world.provider.send("evm_mine", [Date.UTC(2026, 0, 1, 2, 10) / 1000]);
     const { failed, starting } = await check().finally(() => world.provider.send("evm_revert", [snapshot]));
-    expectLines(failed, /^fail Reports the hour that ended 70 minutes ago has no report/);
+    expectLines(
+      failed,
+      /^fail Oracles no quorum: 0 of 4/,
+      /^fail Reports the hour that ended 70 minutes ago has no report/,
+    );
     expectLines(starting("warn Portal"), /behind the chain/);
   });
 });

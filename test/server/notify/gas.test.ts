@@ -47,10 +47,12 @@ describe("notices about gas keys", () => {
     let nowMs = 0;
     const check = watching({ api: await network.openPortal(), gasKeys: ["oracles", "Keeper", named] }, () => nowMs);
     const [low, ...empty] = await check();
-    expect(low).to.match(/^warning GasLow The gas key of Firm B can pay for about [45]\d more hours\. Send ETH to 0x/);
+    expect(low).to.match(
+      /^warning GasLow The gas key of Firm B can pay for about [45]\d more hours\. .* reports stop when .*\. Send ETH to 0x/,
+    );
     expect(empty).to.deep.equal([
-      `critical GasLow The keeper's gas key is empty. Send ETH to ${keeper}.`,
-      `critical GasLow A watched gas key is empty. Send ETH to ${named}.`,
+      `critical GasLow The keeper's gas key is empty. A keeper without gas invoices no rent, and runs no payment date. Send ETH to ${keeper}.`,
+      `critical GasLow A watched gas key is empty. Whatever uses it sends nothing once it is empty. Send ETH to ${named}.`,
     ]);
     for (const address of [gasAddress, keeper, named]) await network.setBalance(address, "10");
     expect(await check(), "the node is not asked again at once").to.have.length(3);

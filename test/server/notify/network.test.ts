@@ -102,11 +102,27 @@ describe("notices of a network's faults", () => {
     await expectOnce(/^began critical NetworkFault Keeper: the keeper does not answer.*starts `rackbond keeper`/);
   });
 
+  it("tells that one stopped oracle stops nothing, and later of the lost quorum and of its end", async () => {
+    await begin();
+    await stop(1);
+    await expectOnce(
+      /^began critical .*Firm B does not answer .*\. Reports go on, but stop if 1 more oracle fails\. .*$/,
+    );
+    network.firms[2]!.changed.blockCount = null;
+    await expectOnce(
+      /^began critical NetworkFault Oracles: no quorum: .* by 2026-01-04 01:00 UTC.*\n.*Firm C is not ready.*$/,
+    );
+    delete network.firms[2]!.changed.blockCount;
+    await expectOnce(/^ended critical NetworkFault Oracles: no quorum.*\nended .*Firm C is not ready.*$/);
+  });
+
   it("tells of two stopped oracles in one message, within the budget of requests", async () => {
     await begin();
     expect(node.count / 2).to.be.within(1, MAX_REQUEST_COUNT);
     await stop(1, 2);
-    await expectOnce(/^began critical NetworkFault Oracles: Firm B does not answer.*\n.*Firm C does not answer.*$/);
+    await expectOnce(
+      /^began critical NetworkFault Oracles: no quorum.*\n.*Firm B does not answer.*\n.*Firm C does not answer.*$/,
+    );
   });
 
   it("passes over a fault that comes and goes, and takes a changing figure for the same fault", async () => {
@@ -165,12 +181,14 @@ describe("notices of a network's faults", () => {
     }
   });
 
-  it("tells a firm only of its own oracle", async () => {
+  it("tells a firm only of its own oracle and of the quorum", async () => {
     await begin({ network: { onlyOracle: network.firms[0]!.reportAddress.toLowerCase() } });
     expect(node.count / 2).to.be.within(1, MAX_OWN_REQUEST_COUNT);
     portal.isAway = true;
-    await stop(0, 1);
+    await stop(0);
     await expectOnce(/^began critical NetworkFault Oracles: Firm A does not answer.*$/);
+    await stop(1);
+    await expectOnce(/^began critical NetworkFault Oracles: no quorum.*$/);
   });
 
   it("takes the node and the files from a folder: the platform's watches all, another only its oracle", async () => {
