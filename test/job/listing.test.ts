@@ -197,6 +197,22 @@ describe("what a facility lists", function () {
         expect(await own.paymentAt(2)).to.equal(BigInt(Date.UTC(2026, 3, 3, 12) / 1000));
       });
 
+      it("warns if the listed lease gives more time to pay or to cure than the deal file", async () => {
+        const { leases, covenants } = dealOf();
+        const { dueDays, cureDays } = leases[0]!;
+        const warn = async (times: object, interestCureDays = covenants.interestCureDays) => {
+          const deal = dealOf({ leases: [{ ...leases[0]!, ...times }], covenants: { ...covenants, interestCureDays } });
+          return (await create(deal, " --dry-run")).warnings.filter((one) => one.includes("days to pay and")).join();
+        };
+        expect(await warn({ cureDays: cureDays - 1 }, cureDays))
+          .to.contain(`Enforcement can begin after ${cureDays} days`)
+          .and.contain(`"dueDays": ${dueDays} and "cureDays": ${cureDays} in the deal file`);
+        expect(await warn({ dueDays: dueDays - 1 }, cureDays + 1))
+          .to.match(/A payment date can come before .* early amortisation/)
+          .and.not.contain("Enforcement");
+        expect(await warn({ cureDays: cureDays + 1 })).to.equal("");
+      });
+
       it("names a listed lease whose lessee has no rating", async () => {
         const [{ valuation }, { address }] = [as(world.cast.admin), world.cast.lessees[0]!];
         const { asOfAt, maxAgeSec, lesseeBucket } = await valuation.ratingOf(address);

@@ -16,6 +16,7 @@ import { lendersOf } from "../operator/lenders.ts";
 import { clausesOf, type Clause } from "./callWords.ts";
 import { encodeCreation } from "./creation.ts";
 import { demandOpen, differencesOf, lettingsOf, type Dossier } from "./dossier.ts";
+import { compareLeaseTimes } from "./leaseTiming.ts";
 import { demandSuitableLots } from "./lotChecks.ts";
 import { callWarnings } from "./platform.ts";
 
@@ -148,6 +149,7 @@ export async function planApproval(context: ActionContext, dossier: Dossier): Pr
     warnings: [
       ...(await differencesOf(context, dossier)),
       ...formerWarnings(await formerLeasesBefore(context, listings, dossier.asset)),
+      ...(await compareLeaseTimes(context, dossier.deal, listings)),
       ...callWarnings(dossier.deal),
       ...earlyEndNotes(dossier.deal),
       ...(doneAt > nowAt ? [again] : []),

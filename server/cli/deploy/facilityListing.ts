@@ -1,6 +1,7 @@
 import { ZeroAddress, id } from "ethers";
 
 import { formerLeasesBefore, formerWarnings } from "../../actions/formerLeases.ts";
+import { compareLeaseTimes } from "../../actions/sponsor/leaseTiming.ts";
 import { hasOlderFactory } from "../../actions/sponsor/platform.ts";
 import { Failure } from "../../base/failure.ts";
 import { inTurn } from "../../chain/events.ts";
@@ -103,7 +104,8 @@ export async function warningsOf(
   const lacks = cautions.map((caution) => `${CAUTION_WORDS[caution].en} ${REMEDIES[caution]}`);
   if (listings.length === 0) return lacks;
   const former = formerWarnings(await formerLeasesBefore(governance, listings, asset)).map(({ en }) => en);
-  return [...lacks, ...former, ...(await shortfallsOf(governance, deal, asset, listings))];
+  const late = (await compareLeaseTimes(governance, deal, listings)).map(({ en }) => en);
+  return [...lacks, ...former, ...(await shortfallsOf(governance, deal, asset, listings)), ...late];
 }
 
 async function shortfallsOf(
