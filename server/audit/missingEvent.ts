@@ -23,10 +23,12 @@ export function missingEvent(events: readonly ContractEvent[], counters: ChainCo
   return undefined;
 }
 
-/** The error for an epoch that was asked for, and that these events do not reach. */
+/** The error for an epoch that was asked for, and that these events do not reach. None is due before the deployment. */
 export function unreached(events: readonly ContractEvent[], epoch: bigint | undefined): MissingHistory | undefined {
   if (epoch === undefined || [...idsIn(events, "telemetry", FILINGS, "epoch")].some((one) => one >= epoch))
     return undefined;
+  const [startEpoch] = idsIn(events, "telemetry", ["Opened"], "epoch");
+  if (startEpoch !== undefined && epoch < startEpoch) return undefined;
   return new MissingHistory(`it is behind, or epoch ${epoch} is not filed yet`);
 }
 

@@ -169,6 +169,13 @@ describe("an oracle firm's folder", function () {
     expect([code, out], said).to.deep.equal([0, "0 reports, 0 faults, 0 not checked\n"]);
   });
 
+  it("lets `prove` begin before the deployment while no hour is filed, but not after it", async () => {
+    const startEpoch = await contracts().telemetry.startEpoch();
+    const prove = async (epoch: bigint) => (await run(["prove", "--folder", FOLDER, "--from", String(epoch)])).code;
+    expect(await prove(startEpoch - 1n)).to.equal(0);
+    expect(await prove(startEpoch)).to.not.equal(0);
+  });
+
   describe("rackbond oracle bond", () => {
     const OWNER = "keystore:owner.json?password-file=owner.password";
     const bond = (key: string, ...args: string[]) =>
