@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
-import { createReadStream, existsSync, readFileSync } from "node:fs";
+import { createReadStream, existsSync, globSync, readFileSync } from "node:fs";
 import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 
 import { replaceFileSync, syncFolder } from "../base/disk.ts";
@@ -33,6 +33,8 @@ const TABLES: Readonly<Record<string, string>> = {
 const ROWS_FILE = "rows.txt";
 /** The id of the database that a backup is of: in this file of the backup, and under this name in the database. */
 const [ORIGIN_FILE, ORIGIN_MARK] = ["origin.txt", "backupOrigin"];
+/** When the rows were saved. A file's own date does not survive every copy. */
+const SAVED_FILE = "saved.txt";
 const FETCH_COUNT = 1_000;
 
 const titleOf = (deploymentId: string) => `rackbond backup 1 of deployment ${deploymentId}`;
@@ -50,6 +52,24 @@ export async function hasBackup(folder: string, deploymentId: string): Promise<b
     "Backup_OtherDeployment",
     `${folder} holds no backup of deployment ${deploymentId}; name another folder`,
   );
+}
+
+export function writeSavedTime(folder: string): void {
+  replaceFileSync(join(folder, SAVED_FILE), `${new Date(Date.now()).toISOString()}\n`);
+}
+
+/** In Unix seconds; undefined for a backup that 0.9.0 or an earlier version saved. */
+export function readSavedAt(folder: string): number | undefined {
+  const file = join(folder, SAVED_FILE);
+  const savedMs = existsSync(file) ? Date.parse(readFileSync(file, "utf8").trim()) : NaN;
+  return Number.isNaN(savedMs) ? undefined : Math.floor(savedMs / 1000);
+}
+
+/** The backups in a folder's own folders, where a schedule keeps one for each service. */
+export function findInnerBackups(folder: string): string[] {
+  return globSync(join("*", ROWS_FILE), { cwd: folder })
+    .map((file) => join(folder, dirname(file)))
+    .sort();
 }
 
 /**

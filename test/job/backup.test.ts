@@ -2,9 +2,10 @@ import { cpSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:f
 import { join } from "node:path";
 
 import { expect } from "chai";
-import { ZeroHash } from "ethers";
+import { ZeroAddress, ZeroHash } from "ethers";
 
 import { codeOf, messageOf } from "../../server/base/failure.ts";
+import { encryptKeystore } from "../../server/keys/keystore.ts";
 import { markedSigner } from "../../server/keys/marks.ts";
 import { memorySigner } from "../../server/keys/signer.ts";
 import { epochEndAt } from "../../server/protocol/units.ts";
@@ -81,10 +82,60 @@ describe("rackbond backup", function () {
       "files",
       "rows.txt",
       "origin.txt",
+      "saved.txt",
       "events.txt.zst",
       "report.mark.made",
     ]);
     expect(await sign("data", 8n).catch(codeOf)).to.equal("Mark_Missing");
+  });
+
+  it("says when a backup was saved, and names the backups within a folder", async () => {
+    const restore = async (folder: string) =>
+      (await runHere(stage.folder, variablesOf("data"), ["backup", "restore", folder])).said;
+    cpSync(at("saved"), at("both/oracle"), { recursive: true });
+    expect(await restore("both")).to.match(/both holds no backup.*such as both\/oracle/);
+    writeFileSync(at("both/oracle/saved.txt"), "2020-02-03T04:05:00.000Z\n");
+    expect(await restore("both/oracle")).to.match(/is from 2020-02-03 04:05 UTC, [\d,]+ days ago/);
+    cpSync(at("saved"), at("both"), { recursive: true });
+    expect(await restore("both")).to.contain("Warning: both/oracle may be newer");
+  });
+
+  describe("into the folder of a firm whose machine is lost", () => {
+    /** Makes a folder, and says whether its oracle has lost its mark after a restore of a backup with this date. */
+    async function isMarkLost(name: string, saved: string | undefined, ...options: string[]) {
+      const urls = ["--url", "https://a.example.org", "--peer-url", "https://b.example.org"];
+      const init = ["oracle", "init", name, "--name", "Firm", "--chain-id", "31337", "--rpc", "http://127.0.0.1:1"];
+      const made = await runHere(stage.folder, {}, [...init, ...urls, ...options]);
+      expect(made.code, made.said).to.equal(0);
+      cpSync(at("deployment.json"), at(name, "deployment.json"));
+      cpSync(at("saved"), at(name, "backup"), { recursive: true });
+      rmSync(at(name, "backup/saved.txt"));
+      if (saved !== undefined) writeFileSync(at(name, "backup/saved.txt"), saved);
+      const { out, said } = await runHere(stage.folder, {}, ["backup", "restore", `${name}/backup`, "--folder", name]);
+      expect(out, said).to.contain("isMarkLost");
+      return out.includes("isMarkLost: true");
+    }
+
+    it("lets a new key start", async () => expect(await isMarkLost("new-key", "2020-01-01")).to.equal(false));
+
+    it("does not let the old key start", async () => {
+      const wallet = stage.world.cast.oracles[0]!;
+      writeFileSync(at("old.json"), await encryptKeystore(wallet, "secret", { scrypt: { N: 2 } }), { mode: 0o600 });
+      writeFileSync(at("old.password"), "secret", { mode: 0o600 });
+      const key = "keystore:old.json?password-file=old.password";
+      expect(await isMarkLost("old-key", "2020-01-01", "--report-key", key)).to.equal(true);
+    });
+
+    it("lets no key start that may be older than the backup", async () =>
+      expect([await isMarkLost("older", "2999-01-01"), await isMarkLost("undated", undefined)]).to.not.include(false));
+
+    it("saves the new key's address in place of the old one", async () => {
+      cpSync(at("saved"), at("renewed"), { recursive: true });
+      await run("successor", "backup restore renewed");
+      writeFileSync(at("successor/report.mark.made"), `${ZeroAddress}\n`);
+      await run("successor", "backup save renewed --allow-missing");
+      expect(readFileSync(at("renewed/report.mark.made"), "utf8")).to.contain(ZeroAddress);
+    });
   });
 
   it("leaves a newer mark as it is", async () => {

@@ -11,13 +11,24 @@ import { FACT_NAMES } from "../../chain/registryFacts.ts";
 import { filedPages, telemetryHead } from "../../chain/telemetryHead.ts";
 import { faultText, neededFiles, registryEvents } from "../../oracle/auditFiles.ts";
 import { claimStore } from "../../oracle/oracleHost.ts";
+import { storedCard } from "../../oracle/prepareFolder.ts";
 import { archiveOf } from "../../oracle/retention.ts";
+import { utcText } from "../../protocol/calendar.ts";
 import type { Report } from "../../protocol/telemetry/report.ts";
+import { spanText } from "../../status/network.ts";
 import type { ArchivePlace } from "../../store/archive/archive.ts";
 import { hoursText, lackedHours } from "../../store/archive/checking.ts";
 import { copyArchive } from "../../store/archive/copying.ts";
 import { forgetHours } from "../../store/archive/ledger.ts";
-import { copyFiles, hasBackup, restoreRows, saveRows } from "../../store/backup.ts";
+import {
+  copyFiles,
+  findInnerBackups,
+  hasBackup,
+  readSavedAt,
+  restoreRows,
+  saveRows,
+  writeSavedTime,
+} from "../../store/backup.ts";
 import type { Db } from "../../store/db.ts";
 import { filesIn } from "../../store/files.ts";
 import { runningPostgres } from "../../store/postgres.ts";
@@ -41,6 +52,7 @@ interface Flags {
   readonly json?: boolean;
   readonly allowMissing?: boolean;
   readonly service?: "oracle" | "api";
+  readonly folder?: string;
 }
 
 /** `rackbond backup` and its verbs. They take the settings of the oracle or the API. */
@@ -80,7 +92,8 @@ async function save(folder: string, { json = false, allowMissing = false }: Flag
     async (store) => [await saveRows(store, folder, id), await reportedHours(store, allowMissing)] as const,
     (db) => demandDataOf(db, id),
   );
-  copyMade(config.dataDir, folder);
+  writeMade(folder, readMade(config.dataDir));
+  writeSavedTime(folder);
   const backup = { filesFolder: join(folder, "files") };
   const copying = copyAll(placeOf(config), backup, false);
   const [copied] = await Promise.allSettled([copying]);
@@ -148,25 +161,49 @@ async function reportedHours({ db }: Store, allowMissing: boolean) {
   return { hours, needed };
 }
 
-async function restore(folder: string, { json = false }: Flags): Promise<void> {
+async function restore(folder: string, { json = false, folder: firmFolder }: Flags): Promise<void> {
   const config = loadConfig(process.env);
   const { dataDir } = config;
   const deployment = deploymentOf(config);
+  const inner = findInnerBackups(folder).join(" or ");
+  const example = inner === "" ? "backup/oracle" : inner;
   if (!(await hasBackup(folder, deployment.id)))
-    throw new Failure("Backup_Missing", `${folder} holds no backup; name a folder that \`rackbond backup save\` wrote`);
+    throw new Failure(
+      "Backup_Missing",
+      `${folder} holds no backup; name a folder that \`rackbond backup save\` wrote, such as ${example}`,
+    );
+  const savedAt = readSavedAt(folder);
+  process.stderr.write(`${describeAge(folder, savedAt)}\n`);
+  if (inner !== "") process.stderr.write(`Warning: ${inner} may be newer. If so, restore that one too.\n`);
+  const made = readMade(folder);
+  // An undated backup can still name the key that its oracle had before a rotation.
+  const isOfFormerKey = savedAt !== undefined && hasNewerKey(firmFolder, made, savedAt);
   const [rowCount, eventCount] = await withStore(config, async (store) => {
     await claimStore(store, deployment);
-    copyMade(folder, dataDir);
+    if (!isOfFormerKey && readMade(dataDir) === undefined) writeMade(dataDir, made);
     await forgetHours(store.db); // restored sets are archived and pruned like the others
     return [await restoreRows(store, folder), await restoreEvents(store, folder, deployment.id).catch(warnOfEvents)];
   });
   const fileCount = await copyAll({ filesFolder: join(folder, "files") }, placeOf(config), true);
   const isMarkLost = existsSync(join(dataDir, MADE_FILE)) && !existsSync(join(dataDir, MARK_FILE));
-  printResult({ rowCount, fileCount, isMarkLost, eventCount }, json);
+  printResult({ rowCount, fileCount, isMarkLost, eventCount, savedAt: savedAt ?? null }, json);
   if (isMarkLost)
     process.stderr.write(
-      "The oracle's high-water mark is lost, so it needs a new report key (docs/guide/running/keys.md).\n",
+      "The oracle's high-water mark is lost, so it needs a new report key (docs/guide/running/pilot.md#a-lost-machine).\n",
     );
+}
+
+function describeAge(folder: string, savedAt: number | undefined): string {
+  if (savedAt === undefined) return `The backup in ${folder} does not say when it was saved; look at its files' dates.`;
+  const age = spanText(Math.max(0, Date.now() / 1000 - savedAt));
+  return `The backup in ${folder} is from ${utcText(BigInt(savedAt))}, ${age} ago.`;
+}
+
+/** Whether the folder was made for another key after the backup. Such a key has not lost the backup's mark. */
+function hasNewerKey(firmFolder: string | undefined, made: string | undefined, savedAt: number): boolean {
+  const [signer, card] = [made?.trim() ?? "", firmFolder === undefined ? undefined : storedCard(firmFolder)];
+  if (card === undefined || card.issuedAt < savedAt) return false;
+  return /^0x[0-9a-f]{40}$/.test(signer) && signer !== card.reportAddress.toLowerCase();
 }
 
 /** The chain has the events too, so a restore succeeds without them. */
@@ -199,8 +236,13 @@ async function withStore<T>(
   }
 }
 
-function copyMade(from: string, to: string): void {
-  if (!existsSync(join(from, MADE_FILE)) || existsSync(join(to, MADE_FILE))) return;
-  mkdirSync(to, { recursive: true, mode: 0o700 });
-  replaceFileSync(join(to, MADE_FILE), readFileSync(join(from, MADE_FILE), "utf8"));
+/** The address of the key that has a mark in this folder, or had one. */
+function readMade(folder: string): string | undefined {
+  return existsSync(join(folder, MADE_FILE)) ? readFileSync(join(folder, MADE_FILE), "utf8") : undefined;
+}
+
+function writeMade(folder: string, made: string | undefined): void {
+  if (made === undefined) return;
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  replaceFileSync(join(folder, MADE_FILE), made);
 }
