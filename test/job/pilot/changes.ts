@@ -10,6 +10,7 @@ import { openStore } from "../../../server/store/store.ts";
 import { until } from "../../../world/until.ts";
 import { firstFirms } from "./launch.ts";
 import { ETHER, GPU_COUNT, PATIENT, type Firm, type Pilot } from "./network.ts";
+import { listUnexpected } from "./warnings.ts";
 
 // The network changes while it runs, and breaks. Three of four oracles make a report, so with one stopped, a report
 // shows that each of the others works.
@@ -57,7 +58,7 @@ async function startOlder(firm: Firm, peers: readonly Firm[]): Promise<void> {
 
 export async function runBesideOlder(pilot: Pilot): Promise<void> {
   const { firmB, firmC, secondHost, host } = pilot;
-  await firmB.follow("backup");
+  expect(await firmB.runCron("backup/oracle")).to.equal("");
   await secondHost.stop("agent");
   await firmC.stop("oracle");
   await renameDeployment(firmC, pilot.deployment().id.slice("v2-".length));
@@ -76,11 +77,23 @@ export async function restoreBackup(pilot: Pilot): Promise<void> {
   for (const name of readdirSync(data).filter((one) => !one.startsWith("report.mark")))
     rmSync(join(data, name), { recursive: true });
   expect(await pilot.passHour([host])).to.equal(GPU_COUNT);
-  await firmB.follow("restore");
+  expect(await firmB.follow("restore")).to.match(/The backup in backup\/oracle is from .* ago/);
   await firmB.start("oracle");
   await firmC.stop("older");
   await renameDeployment(firmC, pilot.deployment().id);
   await firmC.start("oracle");
+}
+
+/** The deployer rebuilds the list, which these firms copy. Returns the file that appoints new signers, if there are any. */
+export async function relist(pilot: Pilot, firms: readonly Firm[]): Promise<string | undefined> {
+  const file = /govern send (\S+)/.exec(await pilot.deployer.follow("relist"))?.[1];
+  for (const firm of firms) pilot.equip(firm);
+  return file;
+}
+
+export async function payBond(pilot: Pilot, firm: Firm): Promise<void> {
+  await pilot.makeKey(firm, ETHER.other);
+  await firm.follow("bond");
 }
 
 export async function replaceFirm(pilot: Pilot): Promise<void> {
@@ -88,9 +101,9 @@ export async function replaceFirm(pilot: Pilot): Promise<void> {
   await newFirm.follow("init");
   newFirm.send("oracle/card.json", deployer, `cards/${newFirm.name}.json`);
   rmSync(join(deployer.folder, `cards/${firmA.name}.json`));
-  const FILE = /govern send (\S+)/.exec(await deployer.follow("relist"))![1]!;
-  for (const firm of [...firstFirms(pilot), newFirm]) pilot.equip(firm);
+  const FILE = await relist(pilot, [...firstFirms(pilot), newFirm]);
   await newFirm.start("oracle");
+  await payBond(pilot, newFirm);
   await deployer.follow("appoint", { FILE });
   const signers = await pilot.contracts().telemetry.signers();
   expect([...signers]).to.have.members(lastFirms(pilot).map((firm) => firm.card().reportAddress));
@@ -102,6 +115,7 @@ export async function replaceFirm(pilot: Pilot): Promise<void> {
   await host.stop("agent");
   await host.start("agent");
   await firmA.stop("oracle");
+  expect(await relist(pilot, lastFirms(pilot))).to.equal(undefined);
   // The new firm and the restored one must both sign this hour.
   await firmC.stop("oracle");
   expect(await pilot.passHour([host])).to.equal(GPU_COUNT);
@@ -112,19 +126,23 @@ export async function expectNoLostHour(pilot: Pilot): Promise<void> {
   const { telemetry } = pilot.contracts();
   const { items } = await pilot.fromPortal<{ items: { epoch: string; devicesReportingCount: string }[] }>("/v1/epochs");
   const lastEpoch = Number(await telemetry.lastEpoch());
-  expect(items.map(({ epoch }) => lastEpoch - Number(epoch))).to.deep.equal([0, 1, 2, 3, 4, 5]);
+  expect(items.map(({ epoch }) => lastEpoch - Number(epoch))).to.deep.equal([0, 1, 2, 3, 4, 5, 6]);
   for (const { devicesReportingCount } of items) expect(Number(devicesReportingCount)).to.be.at.least(GPU_COUNT);
 }
 
-/** Waits until `deploy status` fails with a line that has the fault and its remedy, or until it passes. */
+/** Waits until `deploy status` fails with a line that has the fault and its remedy, or until it passes as expected. */
 export async function untilStatus(pilot: Pilot, line?: RegExp): Promise<void> {
   let text = "";
   const isSo = async () => {
     const status = await pilot.status();
     text = status.text;
-    return line === undefined ? !status.hasFailed : status.hasFailed && line.test(text);
+    if (line !== undefined) return status.hasFailed && line.test(text);
+    return !status.hasFailed && listUnexpected([{ script: "deploy status", out: text }]).length === 0;
   };
-  await until(isSo, () => `${String(line ?? "no failure")} in:\n${text}`, { ...PATIENT, everyMs: 5_000 });
+  await until(isSo, () => `${String(line ?? "no failure and no unexpected warning")} in:\n${text}`, {
+    ...PATIENT,
+    everyMs: 5_000,
+  });
 }
 
 export async function nameFaults(pilot: Pilot): Promise<void> {

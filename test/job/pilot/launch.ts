@@ -20,10 +20,13 @@ const FIRM_MAIL_COUNT = 2;
 
 export const firstFirms = ({ platform, firmA, firmB, firmC }: Pilot) => [platform, firmA, firmB, firmC];
 
+/** The keeper's usual port may be taken on this machine. */
+export const withKeeperPort = (lines: string) => lines.replace("--portal-url", '--keeper-port "$KEEPER_PORT" $&');
+
 export async function makeCardsAndKeys(pilot: Pilot): Promise<void> {
   const { platform, deployer, operator, auditor, ground } = pilot;
   for (const firm of firstFirms(pilot)) {
-    const said = await firm.follow(firm === platform ? "init-platform" : "init");
+    const said = await firm.follow(firm === platform ? "init-platform" : "init", {}, withKeeperPort);
     expect(said).to.contain(`Confirm your address ${firm.card().reportAddress}`);
     if (firm === platform) ground.known["KEEPER"] = /keeper's address is (\w+)/.exec(said)![1]!;
     firm.send("oracle/card.json", deployer, `cards/${firm.name}.json`);
@@ -94,6 +97,12 @@ export function countSteps(pilot: Pilot): void {
   expect(steps.length).to.be.at.most(MOST_STEP_COUNT);
   const firmStepCount = steps.filter(({ party }) => party === pilot.firmA.name).length + FIRM_MAIL_COUNT;
   expect(firmStepCount).to.be.at.most(MOST_FIRM_STEP_COUNT);
+}
+
+export async function proveNothing({ firmA }: Pilot): Promise<void> {
+  const made = await firmA.run("rackbond operator key --out prove.json --password-file prove.password");
+  expect(made.code, made.out).to.equal(0);
+  for (const words of ["prove.lock", "whole.lock"]) expect(await firmA.runCron(words)).to.equal("");
 }
 
 export async function reachFirstReport(pilot: Pilot): Promise<void> {

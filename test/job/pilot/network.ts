@@ -44,8 +44,12 @@ export async function openPilot(folder: string, PATH: string, closing: Closing) 
   const provider = await connectChain(chain.url, CHAIN_ID);
   closing.add(() => provider.destroy());
   const portalUrl = await freeUrl();
-  const known: Ground["known"] = { PORTAL: portalUrl, IN_SERVICE: guideInService() };
-  const ground: Ground = { folder, chain, PATH, closing, known, steps: [] };
+  const known: Ground["known"] = {
+    PORTAL: portalUrl,
+    KEEPER_PORT: String(await freePort()),
+    IN_SERVICE: guideInService(),
+  };
+  const ground: Ground = { folder, chain, PATH, closing, known, steps: [], printed: [] };
 
   async function addFirm(name: string) {
     const [url, peerUrl] = [await freeUrl(), await freeUrl()];

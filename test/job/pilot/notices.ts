@@ -1,4 +1,4 @@
-import { cpSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect } from "chai";
@@ -8,13 +8,13 @@ import { openDoubles } from "../../server/notify/doubles.ts";
 import { openDatedCertificates } from "../../worlds/datedCertificates.ts";
 import { untilStatus } from "./changes.ts";
 import type { Pilot } from "./network.ts";
+import { findCronLine } from "./party.ts";
 
 // The platform's watcher, as the crontab of the hosting guide runs it. It reaches the portal through TLS.
 
 const LIMIT_MIN = 15;
-const [, EVERY_MIN, LINE] = /^\*\/(\d+) \* \* \* \* +(rackbond notify .*)$/m.exec(
-  readFileSync("docs/guide/running/hosting.md", "utf8"),
-)!;
+const NOTIFY = "rackbond notify";
+const [, EVERY_MIN] = /^\*\/(\d+) \* \* \* \* /.exec(findCronLine(NOTIFY).schedule)!;
 /** A fault can begin just after a run, and the last run needs some time too. */
 const RUN_COUNT = Math.ceil(LIMIT_MIN / Number(EVERY_MIN)) - 1;
 
@@ -24,15 +24,17 @@ export async function openWatcher({ platform, portalUrl, ground }: Pilot) {
   const [doubles, certificates] = [openDoubles(), openDatedCertificates()];
   ground.closing.add(() => [doubles, certificates].forEach((one) => one.close()));
   const [hook, proxy] = [await doubles.web(), await certificates.openProxy(portalUrl, certificates.issue(10, 80))];
-  const recipients = [{ webhook: hook.url, secretFile: join(doubles.folder, "secret") }];
-  cpSync(doubles.write("notify.json", { api: proxy.url, recipients }), join(platform.folder, "notify.json"));
+  const trusting = { NODE_EXTRA_CA_CERTS: certificates.authorityFile };
+  async function setUp(): Promise<void> {
+    await platform.follow("watch", { ...trusting, PORTAL: proxy.url, WEBHOOK: hook.url });
+    expect(hook.got.splice(0), "the test message").to.have.length(1);
+  }
+  await setUp();
 
   /** Runs the crontab's line so many times, and returns the text of each message. */
   async function run(count: number): Promise<string[]> {
-    for (let done = 0; done < count; done++) {
-      const { out } = await platform.run(LINE!, { NODE_EXTRA_CA_CERTS: certificates.authorityFile });
-      expect(out.trim(), "what cron would mail").to.equal("");
-    }
+    for (let done = 0; done < count; done++)
+      expect(await platform.runCron(NOTIFY, trusting), "what cron would mail").to.equal("");
     return hook.got.splice(0).map(({ body }) => {
       const { notices } = (JSON.parse(body) as { data: { notices: NoticeUpdate[] } }).data;
       return notices.map(({ change, text }) => `${change} ${text}`).join("\n");
@@ -40,6 +42,7 @@ export async function openWatcher({ platform, portalUrl, ground }: Pilot) {
   }
 
   return {
+    setUp,
     /** Lets the watcher tell what has begun and ended so far. */
     settle: async () => (await run(RUN_COUNT)).join("\n"),
     /** Expects one message within the limit, and none in the run after it. */
@@ -68,12 +71,17 @@ export async function noticeFaults(pilot: Pilot, watcher: Watcher): Promise<void
   await watcher.expectOnce(/^began Keeper: the keeper does not answer[^\n]*$/);
 
   await Promise.all([firmB, firmC].map((firm) => firm.stop("oracle")));
-  expect(await watcher.expectOnce(/began Oracles: Firm B does not answer/)).to.contain("Firm C does not answer");
+  await untilStatus(pilot, /^FAIL +Oracles +no quorum/m);
+  expect((await pilot.status()).text).to.not.match(/^ok +(?:Oracles|Reports)/m);
+  const told = await watcher.expectOnce(
+    /began Oracles: no quorum: 2 of 4 .* Unless reports resume by .* in (?:2|3) days/,
+  );
+  expect(told).to.contain("Firm B does not answer").and.contain("Firm C does not answer");
 
   watcher.setCertificate(0, 90);
   await Promise.all([platform.start("keeper"), firmB.start("oracle"), firmC.start("oracle")]);
   await untilStatus(pilot);
   const ended = (await watcher.settle()).split("\n").filter((line) => line.startsWith("ended"));
-  for (const fault of ["certificate", "keeper", "Firm B", "Firm C"])
+  for (const fault of ["certificate", "keeper", "no quorum", "Firm B", "Firm C"])
     expect(ended.join("\n"), "the faults' ends").to.contain(fault);
 }

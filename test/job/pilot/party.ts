@@ -1,4 +1,4 @@
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
@@ -8,6 +8,7 @@ import type { Closing } from "../../../server/base/closing.ts";
 import { launch, type Outcome, type Running, type Variables } from "../../../world/launch.ts";
 import { blocks } from "../../docs/markdown.ts";
 import type { PilotChain } from "./chain.ts";
+import type { Printed } from "./warnings.ts";
 
 // A party of the pilot: a folder, a shell's variables and an account at a node. It types the guide's lines.
 
@@ -29,6 +30,14 @@ export function guideBlocks(): Map<string, string> {
   return new Map(marked.map(({ info, code }) => [info.slice(PREFIX.length), code]));
 }
 
+/** The line of the hosting guide's crontab that has these words, as cron gives it to the shell. */
+export function findCronLine(words: string): { readonly schedule: string; readonly line: string } {
+  const entries = readFileSync("docs/guide/running/hosting.md", "utf8").matchAll(/^((?:[\d*/]+ +){5})(.*)$/gm);
+  const entry = [...entries].find(([, , line]) => line!.includes(words));
+  if (entry === undefined) throw new Error(`the crontab has no line with ${words}`);
+  return { schedule: entry[1]!, line: entry[2]!.replaceAll("\\%", "%") };
+}
+
 export interface Ground {
   readonly folder: string;
   readonly chain: PilotChain;
@@ -39,6 +48,8 @@ export interface Ground {
   readonly known: Record<string, string>;
   /** Each command of the guide that was run, and each funding. */
   readonly steps: { readonly party: string; readonly block: string }[];
+  /** What the commands have printed. */
+  readonly printed: Printed[];
 }
 
 export type Party = Awaited<ReturnType<typeof openParty>>;
@@ -77,7 +88,10 @@ export async function openParty(ground: Ground, name: string, own: Variables = {
     const settings = existsSync(saved) ? readFileSync(saved, "utf8").matchAll(/(?<=^|\0)(RACKBOND_\w+)=([^\0]*)/g) : [];
     for (const [, setting, value] of settings) if (variables[setting!] !== value) exported[setting!] = value!;
     rmSync(saved, { force: true });
-    return { code, out: running.transcript() };
+    const out = running.transcript();
+    // The status is often asked for while something is broken on purpose, so `untilStatus` judges its warnings.
+    if (!script.includes("deploy status")) ground.printed.push({ script, out });
+    return { code, out };
   }
 
   function linesOf(block: string): string {
@@ -107,6 +121,20 @@ export async function openParty(ground: Ground, name: string, own: Variables = {
       const { code, out } = await run(adapt(linesOf(block)), more);
       expect(code, `${name}, ${block}:\n${out.slice(-3000)}`).to.equal(0);
       return out;
+    },
+    /** Runs a line of the crontab, and returns what cron would mail, which is nothing after a success. */
+    async runCron(words: string, more?: Variables): Promise<string> {
+      const { line } = findCronLine(words);
+      const { out } = await run(line, more);
+      const log = readFileSync(join(folder, />(\S+\.log) /.exec(line)![1]!), "utf8");
+      ground.printed.push({ script: line, out: log });
+      return out.trim();
+    },
+    /** Leaves the party with an empty folder and a new shell, and with only the named folder, which was kept elsewhere. */
+    async loseMachine(kept: string): Promise<void> {
+      await Promise.all([...services.values()].map((service) => service.stop()));
+      for (const entry of readdirSync(folder)) if (entry !== kept) rmSync(join(folder, entry), { recursive: true });
+      for (const setting of Object.keys(exported)) Reflect.deleteProperty(exported, setting);
     },
     /** Starts the service of a block of the guide. */
     start: (block: string, more?: Variables) => serve(block, linesOf(block), more),

@@ -9,10 +9,12 @@ import { PATH, useInstallation } from "../../packages/installation.ts";
 import * as changes from "./changes.ts";
 import * as deal from "./deal.ts";
 import * as launch from "./launch.ts";
+import * as loss from "./loss.ts";
 import { openPilot, type Pilot } from "./network.ts";
 import { noticeFaults, openWatcher, type Watcher } from "./notices.ts";
 import { PROVIDER_KEY, guideBlocks } from "./party.ts";
 import * as portal from "./portal.ts";
+import { listUnexpected } from "./warnings.ts";
 
 // Each test goes on where the one before has ended. After a failure, the parties' folders and logs are kept.
 
@@ -45,6 +47,7 @@ describe("a pilot of separate firms, as its guide says", function () {
   it("starts the servers from their folders", () => launch.startServers(pilot));
   it("registers and attests a lot with only the portal's address", () => launch.registerAndAttest(pilot));
   it("needs 20 steps for the first report, and four for a firm", () => launch.countSteps(pilot));
+  it("raises no alarm from the crontab's search for faults before the first report", () => launch.proveNothing(pilot));
   it("opens a lease", () => deal.openLease(pilot));
   it("creates the facility, which the running servers take", () => deal.createFacility(pilot));
   it("admits a new investor, who subscribes", () => deal.subscribe(pilot));
@@ -52,16 +55,20 @@ describe("a pilot of separate firms, as its guide says", function () {
   it("keeps the deal healthy until the first report", () => deal.stayHealthy(pilot));
   it("reaches the first report", () => launch.reachFirstReport(pilot));
   it("lends against its shares within ten minutes of that report", () => deal.borrowSoon(pilot));
+  it("passes the auditor's check of that report", () => pilot.auditor.follow("audit"));
+  it("has no unexpected warning in its status", () => changes.untilStatus(pilot));
   it("passes the checks of a firm and the platform, and takes a bond", () => launch.passChecks(pilot));
   it("passes an agent's check, which fails with the portal as its oracle", () => launch.checkAgent(pilot));
-  it("tells once of an expiring certificate, a stopped keeper and two stopped oracles", async () =>
+  it("tells once of an expiring certificate, a stopped keeper and a lost quorum", async () =>
     await noticeFaults(pilot, (watcher = await openWatcher(pilot))));
   it("registers a lot in the portal", () => portal.registerInPortal(pilot));
   it("shows a healthy host as reporting", () => portal.showHealthyHosts(pilot));
   it("reports with an oracle of 0.7.0 beside three new ones", () => changes.runBesideOlder(pilot));
   it("reports while a firm restores its backup", () => changes.restoreBackup(pilot));
   it("shows a stopped host as missing", () => portal.showMissingHost(pilot));
+  it("saves the platform's oracle and API by the crontab", () => loss.saveAll(pilot));
   it("reports while a firm is replaced", () => changes.replaceFirm(pilot));
+  it("brings the platform back from those backups after the loss of its machine", () => loss.recover(pilot, watcher));
   it("has lost no hour", () => changes.expectNoLostHour(pilot));
   it("names five faults in the status, each with its remedy", () => changes.nameFaults(pilot));
   it("follows a year's worth of blocks", () => pilot.chain.addYearOfBlocks());
@@ -72,6 +79,9 @@ describe("a pilot of separate firms, as its guide says", function () {
   it("lends again on the old chain", () => deal.borrow(pilot));
   it("pays its claim after a month", () => deal.claim(pilot));
   it("hands the roles over", () => deal.handOver(pilot));
+
+  it("has printed no warning that it does not expect", () =>
+    expect(listUnexpected(pilot.ground.printed)).to.deep.equal([]));
 
   it("has run every block of the guide, and logged no provider's key and no false alarm", () => {
     expect(pilot.ground.steps.map(({ block }) => block)).to.include.members([...guideBlocks().keys()]);
