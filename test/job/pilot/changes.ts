@@ -40,6 +40,7 @@ async function undoMigrations(firm: Firm): Promise<void> {
   const store = await openStore({ dataDir: join(firm.folder, "oracle/data") });
   try {
     await store.db.query("drop table lot_records, gpu_months, gpu_records");
+    await store.db.query("alter table vault_prices drop column gap");
     await store.db.query("delete from schema_migrations where number >= 23");
   } finally {
     await store.close();
