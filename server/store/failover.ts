@@ -1,6 +1,7 @@
 import pg from "pg";
 
 import { Failure, messageOf } from "../base/failure.ts";
+import { isOutage } from "../base/outage.ts";
 import type { DatabaseHost } from "./hosts.ts";
 import { explainConnection } from "./refusals.ts";
 import { connectionOf } from "./remote.ts";
@@ -38,6 +39,7 @@ export class FailoverPool extends pg.Pool {
 
   async #connectInTurn(): Promise<pg.PoolClient> {
     const reasons: string[] = [];
+    let cause: unknown;
     for (;;) {
       const tried = this.#current;
       const host = this.#hosts[tried.place]!;
@@ -47,14 +49,14 @@ export class FailoverPool extends pg.Pool {
       } catch (error) {
         if (this.ending || IS_BUSY.test(messageOf(error))) throw error;
         if (this.#current === tried) this.#current = { place: (tried.place + 1) % this.#hosts.length };
+        // A host that is away may be the primary, so a standby's refusal must not hide that waiting can help.
+        if (!isOutage(cause)) cause = error;
         const reason = explainConnection(error, this.options).message;
         if (reasons.push(`At ${host.name}, ${reason}`) === this.#hosts.length)
           throw new Failure(
             "Store_Unreachable",
             `no host of DATABASE_URL can be used; check that it names the primary server. ${reasons.join(". ")}`,
-            {
-              cause: error,
-            },
+            { cause },
           );
       }
     }

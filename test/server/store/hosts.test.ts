@@ -7,6 +7,7 @@ import pg from "pg";
 
 import { openClosing } from "../../../server/base/closing.ts";
 import { freePort } from "../../../server/base/freePort.ts";
+import { isOutage } from "../../../server/base/outage.ts";
 import { listHosts } from "../../../server/store/hosts.ts";
 import { startPostgres, type EmbeddedPostgres } from "../../../server/store/postgres.ts";
 import { openStore, urlOfEmbedded, type Store } from "../../../server/store/store.ts";
@@ -113,6 +114,17 @@ describe("a database's address", () => {
       const ports = [findPort(store), findPort(store), store.transaction((db) => findPort({ db }))];
       expect(await Promise.all(ports)).to.deep.equal([portOf(0), portOf(0), portOf(0)]);
       expect(await store.tryLock("gas key")).not.to.equal(undefined);
+    });
+
+    it("has an outage while the primary is away and no standby is promoted, in any order of the hosts", async () => {
+      await promote(undefined);
+      const isOutageAt = async (...ports: number[]) => {
+        const databaseUrl = `postgres://service:secret@${ports.map((port) => `127.0.0.1:${port}`).join()}`;
+        return isOutage(await failureOf(() => openStore({ dataDir: "none", databaseUrl })));
+      };
+      expect(await isOutageAt(closedPort, portOf(0)), "the standby last").to.equal(true);
+      expect(await isOutageAt(portOf(0), closedPort), "the standby first").to.equal(true);
+      expect(await isOutageAt(portOf(0), portOf(1)), "only standbys").to.equal(false);
     });
 
     it("is refused with each host's reason if none is the primary", async () => {
