@@ -91,7 +91,7 @@ const FRAMEWORK: Record<string, [number, string, string]> = {
 // Errors that mean that the server itself waits for its first block or for the database. They are recognised by
 // PostgreSQL's and Node's codes. Errors of the pool and of the client have no code, only a message.
 const NOT_FOLLOWED = /^(ReadModel|Head)_Empty$/;
-const NO_DATABASE = /^(08...|53[0-3]00|57014|57P0[1-5]|ECONNREFUSED|ECONNRESET|EPIPE|ETIMEDOUT)$/;
+const NO_DATABASE = /^(08...|53[0-3]00|57014|57P0[1-5]|ECONNREFUSED|ECONNRESET|EPIPE|ETIMEDOUT|Store_Unreachable)$/;
 const NO_ANSWER = /^(timeout exceeded when trying to connect|Query read timeout|Connection terminated.*)$/;
 const RETRY_SEC = 5;
 

@@ -148,6 +148,10 @@ describe("api limits", () => {
       [coded("57014"), "Store_NoAnswer"],
       [coded("ECONNREFUSED"), "Store_NoAnswer"],
       [coded("53300"), "Store_NoAnswer"],
+      [
+        new Failure("Store_Unreachable", "no host can be used. At db:5432, the database is read-only"),
+        "Store_NoAnswer",
+      ],
     ] as const) {
       failure = error;
       const answer = await waiting.inject("/v1/summary");
