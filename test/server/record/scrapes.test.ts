@@ -339,6 +339,7 @@ describe("the service record of a lot, from scrapes to the audit", () => {
         expect(code, said).to.equal(0);
       }
       const restored = await openStoreIn(path("restored"));
+      await restored.db.query("alter table vault_prices drop column gap");
       await restored.db
         .query("drop table lot_records, gpu_months, gpu_records; delete from schema_migrations where number >= 23")
         .finally(() => restored.close());

@@ -109,6 +109,7 @@ describe("the stored service record", () => {
     const released = mkdtempSync(join(tmpdir(), "rackbond-migrations-"));
     for (const name of readdirSync(MIGRATIONS).filter((one) => one < "023"))
       cpSync(new URL(name, MIGRATIONS), join(released, name));
+    await told.store.db.query("alter table vault_prices drop column gap");
     await told.store.db.query(
       "drop table lot_records, gpu_months, gpu_records; delete from schema_migrations where number >= 23",
     );

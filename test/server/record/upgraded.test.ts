@@ -35,7 +35,9 @@ describe("a service record that 0.9.0 stored", () => {
       await told.store.db.query(`insert into ${table} select * from json_populate_recordset(null::${table}, $1)`, [
         JSON.stringify(rows),
       ]);
-    await told.store.db.query("delete from schema_migrations where number > 23");
+    await told.store.db.query(
+      "alter table vault_prices drop column gap; delete from schema_migrations where number > 23",
+    );
     await migrate(told.store.transaction, MIGRATIONS);
   });
   afterEach(() => told.stop());
