@@ -73,5 +73,6 @@ export async function addVendorPayment(
       finalEffect(WORDS.pay, paidAssets, unit),
       { label: WORDS.own, after: inCents(ownAssets, unit) },
     ],
+    outcome: async (receipts) => ({ ...(await plan.outcome?.(receipts)), paidAssets }),
   };
 }
