@@ -13,9 +13,14 @@ import { epochEndAt } from "./units.ts";
  * The filing of an epoch that is on-chain: its report; for a skipped epoch, the skip with the meters of the report
  * before it; an empty one before the first epoch. If an epoch was rolled back and filed again, it is the newest filing.
  * An epoch that is not on-chain, or no longer, is refused. With `slackCount`, the search for events may begin so many
- * blocks early, which saves requests for blocks.
+ * blocks early, which saves requests for blocks. With `patienceMs`, it gives up on a node that is slow to show the event.
  */
-export async function filingAt(telemetry: Telemetry, epoch: bigint, slackCount = 0): Promise<Filing> {
+export async function filingAt(
+  telemetry: Telemetry,
+  epoch: bigint,
+  slackCount = 0,
+  patienceMs = Infinity,
+): Promise<Filing> {
   const [lastEpoch, startEpoch, commitment] = await Promise.all([
     telemetry.lastEpoch(),
     answerOr(telemetry.startEpoch(), 0n),
@@ -31,7 +36,7 @@ export async function filingAt(telemetry: Telemetry, epoch: bigint, slackCount =
       telemetry.queryFilter(telemetry.filters.Submitted(epoch), from, to),
       telemetry.queryFilter(telemetry.filters.Skipped(epoch), from, to),
     ]);
-    const meters = skips.length === 0 ? [] : await metersBefore(telemetry, epoch, startEpoch);
+    const meters = skips.length === 0 ? [] : await metersBefore(telemetry, epoch, startEpoch, patienceMs);
     return [
       ...reports.map(({ args: { reportHash, submittedAt, report } }) => ({
         reportHash: reportHash as Hex,
@@ -41,13 +46,19 @@ export async function filingAt(telemetry: Telemetry, epoch: bigint, slackCount =
       ...skips.map(({ args: { skipHash, submittedAt } }) => ({ reportHash: skipHash as Hex, submittedAt, meters })),
     ];
   };
-  for await (const filing of scanEvents([first, head], read)) if (hashFiling(filing) === commitment) return filing;
+  for await (const filing of scanEvents([first, head], read, patienceMs))
+    if (hashFiling(filing) === commitment) return filing;
   throw new MissingHistory(`it does not give the event that filed epoch ${epoch}`);
 }
 
 /** The meters of the last report before an epoch. The contract tells which epochs in between were skipped. */
-async function metersBefore(telemetry: Telemetry, epoch: bigint, startEpoch: bigint): Promise<Filing["meters"]> {
-  return (await filingAt(telemetry, await findReportedEpoch(telemetry, epoch - 1n, startEpoch))).meters;
+async function metersBefore(
+  telemetry: Telemetry,
+  epoch: bigint,
+  startEpoch: bigint,
+  patienceMs: number,
+): Promise<Filing["meters"]> {
+  return (await filingAt(telemetry, await findReportedEpoch(telemetry, epoch - 1n, startEpoch), 0, patienceMs)).meters;
 }
 
 /** The newest epoch up to this one that was not skipped. It is below `startEpoch` if there is no report. */

@@ -6,7 +6,12 @@ import { firstBlockSince, scanEvents } from "../../protocol/history.ts";
  * has been reported. The contracts count such a lot as dark. The first report that could name it ends the wait, whether
  * it does so or not, and so does the facility's first payment date.
  */
-export async function awaitsFirstReport(contracts: Contracts, address: string, lotId: bigint): Promise<boolean> {
+export async function awaitsFirstReport(
+  contracts: Contracts,
+  address: string,
+  lotId: bigint,
+  patienceMs = Infinity,
+): Promise<boolean> {
   const { registry, telemetry } = contracts;
   if ((await telemetry.firstEpoch(lotId)) !== 0n) return false;
   if ((await contracts.facility(address).paymentCount()) > 0n) return false;
@@ -18,6 +23,6 @@ export async function awaitsFirstReport(contracts: Contracts, address: string, l
   const head = await provider.getBlockNumber();
   const first = await firstBlockSince(provider, Number(reportedUntilAt), [0, head]);
   const read = (from: number, to: number) => registry.queryFilter(registry.filters.Attested(lotId), from, to);
-  for await (const { args } of scanEvents([first, head], read)) if (args.level === 1n) return true;
+  for await (const { args } of scanEvents([first, head], read, patienceMs)) if (args.level === 1n) return true;
   return false;
 }

@@ -4,6 +4,7 @@ import { isOlder } from "../../older/marks.ts";
 import { max, min, sum } from "../../protocol/bigints.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
 import { filingAt } from "../../protocol/filingAt.ts";
+import { PREVIEW_PATIENCE_MS } from "../../protocol/history.ts";
 import { lotValueOf } from "../../protocol/lotValue.ts";
 import { unpackMeter } from "../../protocol/telemetry/meter.ts";
 import { BPS, DAY_SEC, EPOCH_SEC } from "../../protocol/units.ts";
@@ -102,7 +103,7 @@ export async function testPlaceAndReports(
 
 /** The meters of the lots in the report of an epoch. */
 async function readMeters({ telemetry }: Contracts, epoch: bigint) {
-  const { meters } = await filingAt(telemetry, epoch, SLACK_BLOCK_COUNT);
+  const { meters } = await filingAt(telemetry, epoch, SLACK_BLOCK_COUNT, PREVIEW_PATIENCE_MS);
   return new Map(meters.map((words) => [words.lotId, unpackMeter(words)]));
 }
 
@@ -122,7 +123,8 @@ async function testLots(
   const testLot = async (lotId: bigint): Promise<Text[]> => {
     const obstacles = await siteObstacles(contracts, lotId, meters?.get(lotId) ?? null, terms);
     const hasRoom = obstacles.every(({ noRoom }) => noRoom === undefined);
-    const isAwaited = isTested && hasRoom && (await awaitsFirstReport(contracts, terms.address, lotId));
+    const isAwaited =
+      isTested && hasRoom && (await awaitsFirstReport(contracts, terms.address, lotId, PREVIEW_PATIENCE_MS));
     const warnings = obstacles
       .filter(({ code }) => code === "OtherCountry" || (isTested && !isAwaited))
       .map((one) =>

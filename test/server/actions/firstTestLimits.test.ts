@@ -1,3 +1,6 @@
+import { mock } from "node:test";
+
+import { expect } from "chai";
 import { id, toBeHex } from "ethers";
 
 import { awaitsFirstReport } from "../../../server/actions/due/firstReport.ts";
@@ -6,7 +9,7 @@ import type { Hex } from "../../../server/protocol/bytes.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import { emptyMeter, packMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { hashFiling, meterWordsOf } from "../../../server/protocol/telemetry/report.ts";
-import { DAY, HOUR, LACKING, NOW, argumentsOf, at, casesOf, type Answers } from "../../worlds/scripted.ts";
+import { DAY, HOUR, LACKING, NOW, argumentsOf, at, casesOf, scripted, type Answers } from "../../worlds/scripted.ts";
 import { USD } from "../../worlds/scriptedLoan.ts";
 
 // A facility in Japan has raised 1,000 dollars, and drawn 800 on a lot of ten GPUs. Its reserve is 100, and it owes 700.
@@ -85,6 +88,16 @@ describe("the covenants that a facility would break if its funding ended now", (
   check("are unknown for a stranger's contract", { "facilities.isFacility": false }, UNCHECKED);
   check("are none without lots", { ...worth(0n), "facility.lotCount": 0n }, "");
   check("are none in an older facility", { ...worth(0n), "facility.principalAssets": LACKING }, "");
+
+  for (const event of ["telemetry.Submitted", "registry.Attested"])
+    it(`are unknown if a slow node does not give ${event} soon`, async () => {
+      let searchCount = 0;
+      const { context } = scripted({ ...USUAL, ...NEW_LOT, [event]: () => (searchCount++, []) });
+      mock.method(context.provider, "getBlockNumber", () => Promise.resolve(10_000_000));
+      const clock = mock.method(performance, "now", () => 10_000 * searchCount);
+      const found = await warnOfFirstTests(context, at("facility"), context.asset).finally(() => clock.mock.restore());
+      expect([searchCount, UNCHECKED.test(found[0]!.en)]).to.deep.equal([2, true]);
+    });
 
   describe("for the value", () => {
     // 100 of the escrow go back, and take a tenth of the debt with them.
