@@ -11,7 +11,7 @@ import { agreedDatesOf, caseOf } from "./cases.ts";
 import { leadCourse } from "./course.ts";
 import { economyOf } from "./economy.ts";
 import { totalOf } from "./lettings.ts";
-import { findWorstState } from "./measures.ts";
+import { findWorstState, lossOf } from "./measures.ts";
 import type { CreditReport } from "./reportData.ts";
 import { lowestTestOf } from "./sensitivity.ts";
 import { sizerOf } from "./sizing.ts";
@@ -92,11 +92,16 @@ export function averageExpectedLoss(reports: readonly CreditReport[]): number {
   return lost / totalOf(tranches.map(({ opening }) => opening.stake));
 }
 
-/** The loss if all rent stops in a month, on the draws that have been made by its end. */
+/**
+ * The loss if all rent stops in a month, on the draws that have been made by its end. A draw whose leases have ended by
+ * then still loses what it does with all rent paid.
+ */
 function sumLosses(runs: Runs) {
+  const sumEnded = (month: string) =>
+    totalOf(runs.map((run) => (run && run.losses.at(-1)!.on.slice(0, 7) < month ? run.paidLoss : 0)));
   const losses = groupByMonth(runs.flatMap((run) => run?.losses ?? [])).map(([month, own]) => ({
     month,
-    amount: totalOf(own.map(({ amount }) => amount)),
+    amount: totalOf(own.map(({ amount }) => amount)) + sumEnded(month),
   }));
   const none: { month: string | null; amount: number; isAsPlanned?: boolean } = { month: null, amount: 0 };
   return { losses, worst: losses.reduce<typeof none>((one, other) => (other.amount > one.amount ? other : one), none) };
@@ -140,10 +145,11 @@ function runDraw({ start, size, months, testedMonths }: NonNullable<ReturnType<t
     on: dayOf(later(startAt, month)),
     amount: (loss * totalOf(seniors)) / unit,
   }));
+  const paidLoss = totalOf(seniors.map((stake, place) => stake * lossOf(path, place))) / unit;
   const gain = totalOf(flows.map(({ amount }) => amount));
   const cover = lowestTestOf(deal, agreed)?.ratio ?? null;
   const figures = { months, cover, worstLoss: debt.loss, worstState: findWorstState(path), gain } as const;
-  return { figures, size: size(), flows, agreed, losses, testedMonths };
+  return { figures, size: size(), flows, agreed, losses, paidLoss, testedMonths };
 }
 
 /**

@@ -103,6 +103,14 @@ describe("The report on a deal with draws", () => {
     expect(lateFaults.map(({ path }) => path)).to.deep.equal(["/lots/2/lease/prepayment/months"]);
   });
 
+  it("counts the loss of a draw whose lease has ended before the other rents stop", () => {
+    const findLoss = (changes = {}) =>
+      report(OWN_TERMS, changes).planned.losses.find(({ month }) => month === "2030-09")!.amount;
+    // By then the first draw has been repaid, unless its rent ended after six months and its lot was sold.
+    expect(findLoss()).to.equal(0);
+    expect(findLoss({ "lots/0/lease/months": 6 })).to.be.closeTo(1_587_890, 1);
+  });
+
   it("keeps the plan's loss where hardware no longer ages, and a delay only speeds up repayment", () => {
     const curves = Object.fromEntries([0, 1, 2].map((lot) => [`lots/${lot}/residual`, ["50%"]]));
     const { planned, late } = report(COMMON_END, curves);
