@@ -232,6 +232,8 @@ function listPoints({ file, draws }: DrawnDeal, { planned, late, lateFaults }: D
       "A vendor supports its own sale, as each draw's page says. No figure counts that.",
     "Each draw is a facility of its own: none secures another, and a default of one stops no later draw. No contract enforces the commitment or its fee.",
     "A delivery counts as new on its planned day, unless the file gives its age. A late one is older by the delay.",
+    each.some(({ deal }) => followsMarket(deal.content)) &&
+      "Hourly prices begin as written on each delivery's day, even a late one. No figure counts their fall before it.",
     "The figures leave out deposits with the vendor, damages for a late delivery, and the customer's right to cancel.",
   );
 }

@@ -72,6 +72,13 @@ describe("rackbond deal, on a file with draws", () => {
     }
   });
 
+  it("says that the trend of hourly prices begins anew with each delivery", async () => {
+    save("hourly.json", OWN_TERMS, { "lots/2/lease": { gpuHourRate: "2.60" } });
+    const words = "Hourly prices begin as written on each delivery's day";
+    expect((await report("hourly.json")).out).to.contain(words);
+    expect((await report("deal.json")).out).not.to.contain(words);
+  });
+
   it("checks each draw, and gives the known issues and the call prices of its own facility", async () => {
     const { code, out, said } = await run("--check", "bought.json");
     expect([code, out.match(/, draw \d, in USD/g)!.length]).to.deep.equal([0, 3]);
