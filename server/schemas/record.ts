@@ -60,7 +60,13 @@ const FIGURES = {
   waitingSec: Type.Optional(
     Type.String({
       ...U64,
-      description: "the part of the downtime in which readings were not allowed until an auditor attested",
+      description: "the part of the downtime in which no attestation in force had the GPU",
+    }),
+  ),
+  movedWaitingSec: Type.Optional(
+    Type.String({
+      ...U64,
+      description: "the part of the outages in which an attested GPU had a new host or index that awaited an auditor",
     }),
   ),
 };
@@ -164,7 +170,7 @@ const HostSchema = Type.Object(
         },
         strict,
       ),
-      { description: "by index, with those that were taken out, and those that moved on after downtime; at most 256" },
+      { description: "by index, with those that were taken out, and those that moved on; at most 256" },
     ),
   },
   strict,
@@ -225,6 +231,9 @@ export const RecordSchema = Type.Object(
           ),
         ),
       ),
+    ),
+    isFull: Type.Optional(
+      Type.Boolean({ description: "the lot has listed too many GPUs, so further hours are only in `unassigned`" }),
     ),
     olderMonths: Type.Optional(
       Type.Array(Month, {

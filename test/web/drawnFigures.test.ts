@@ -688,6 +688,8 @@ describe("the figures that a page draws", function () {
       "| Host 1 | never down, apart from waits | 0 | 0 |",
     );
     checkGpu("have a GPU's wait", { lives: ["w~~"] }, "| 1.0 | 2.0 | 2 h awaiting an auditor | None |");
+    checkGpu("say that an absence may hide downtime", { gpu: { absentHourCount: 15 } }, "not known for 15 h away");
+    checkGpu("name the hours after a move", { gpu: { movedWaitingSec: "7200" } }, "2 h moved, and not yet attested");
     const elsewhere = {
       deviceId: identityAnchor(nameGpu(0)),
       lotId: "2",
@@ -705,7 +707,7 @@ describe("the figures that a page draws", function () {
         ],
       },
       "Away for 72 hours",
-      "| 5.0 | 2 h in host 7 |",
+      "| 5.0 | 2 h in host 7 | not known for 72 h away |",
       "| Lot 2 | from Jan 2, 1970 | to Jan 4, 1970 | 24 h down there |",
       "| still listed there | never in service there |",
     );

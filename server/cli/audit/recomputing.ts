@@ -55,6 +55,7 @@ export function startRecomputing({ lotId, events, files, finalEpoch, served }: R
     fromEpoch: Number(gap.fromEpoch),
     toEpoch: Number(gap.toEpoch),
   }));
+  const pendingGaps = servedGaps.filter((_, at) => served!.gaps[at]!.isPending);
   const servedEpoch = Math.min(lastEpoch, Number(served?.toEpoch ?? -1));
   /** By month: all hours, and those that the server says it knows. */
   const [whole, asServed] = [new Map<string, LotSums>(), new Map<string, LotSums>()];
@@ -88,6 +89,8 @@ export function startRecomputing({ lotId, events, files, finalEpoch, served }: R
   /** An hour as the server must have counted it. It may lack a list, but not choose one that the lot has not yet had. */
   const restate = async (hour: LotHour): Promise<LotHour> => {
     const { epoch, listedAt } = hour;
+    // Of an hour that it has yet to read, a server does not even have the meter.
+    if (countHours(pendingGaps, epoch, epoch) > 0) return { ...hour, list: undefined, growth: emptyMeter(0n) };
     if (countHours(servedGaps, epoch, epoch) > 0) return { ...hour, list: undefined };
     const stated = served?.unlisted?.find((one) => Number(one.fromEpoch) <= epoch && epoch <= Number(one.toEpoch));
     const root =

@@ -39,13 +39,13 @@ const FROM_LISTS = [
   "formerHosts",
   "absentHourCount",
   "absences",
-  "unassigned",
 ];
 
 /** The fields, at any depth, that a month of 0.9.0 has otherwise or not at all. */
 const FROM_DETAILS = [
   "longestOutage",
   "waitingSec",
+  "movedWaitingSec",
   "formerHosts",
   "absentHourCount",
   "absences",
@@ -53,6 +53,7 @@ const FROM_DETAILS = [
   "hostCount",
   "hosts",
   "unlisted",
+  "unassigned",
 ];
 
 export interface Table {
@@ -107,7 +108,7 @@ export function compareRecords(own: Table, served: Table, onDifference: OnDiffer
   // A server without the lists of its unknown hours cannot know which GPUs the lot had then.
   const isWhole = total.unknownHourCount === 0;
   const isCompared = (path: readonly string[]) =>
-    path[0] !== "olderMonths" &&
+    !["olderMonths", "isFull"].includes(path[0]!) &&
     (isWhole || !FROM_LISTS.includes(path[0]!)) &&
     (olderMonths.length === 0 || !path.some((name) => FROM_DETAILS.includes(name)));
   const columns = columnsOf(RecordRowSchema).filter(isCompared);

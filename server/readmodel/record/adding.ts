@@ -9,16 +9,16 @@ import { viewsOf } from "../views.ts";
 import { findHour, planLots, type PlannedLot } from "./plan.ts";
 import { openHourReader } from "./reading.ts";
 import {
+  amendMonths,
   limitRows,
   markFull,
-  markLost,
   readLots,
   writeMonth,
   writeSpans,
   type StoredLot,
   type StoredMonth,
 } from "./stored.ts";
-import type { Hours, LotSums, UnlistedHours } from "./sums.ts";
+import { NONE_UNASSIGNED, addUnassigned, type Hours, type LotSums, type UnlistedHours } from "./sums.ts";
 import { countHours, splitByMonth, type MonthHours } from "./table.ts";
 
 // Brings the stored service record up to the last Final day. All progress is in the database, so a run can end anywhere.
@@ -104,6 +104,22 @@ export async function addFinalDays(store: Pick<Store, "db" | "transaction">, pla
     return new Set([...outdated].filter((name) => !barred.has(name)));
   };
 
+  /** 0.9.0 kept nothing of unknown hours, and a month may never be made again. The meter needs no file. */
+  const meterOlderGaps = async (lot: Lot) => {
+    const amended: Record<string, StoredMonth> = {};
+    for (const [month, stored] of Object.entries(lot.months)) {
+      if (stored.unassigned !== undefined || stored.gaps.length === 0) continue;
+      let unassigned = NONE_UNASSIGNED;
+      for (const gap of stored.gaps) {
+        const read = await readHours([{ ...lot, isFull: true }], gap);
+        unassigned = addUnassigned(unassigned, read.get(lot.lotId)!.unassigned);
+      }
+      amended[month] = { ...stored, unassigned };
+    }
+    if (Object.keys(amended).length > 0) await write(lot, (tx) => amendMonths(tx, lot, amended));
+  };
+
+  for (const lot of await readPlan()) await meterOlderGaps(lot);
   const outdated = await findOutdated(await readPlan());
   for (;;) {
     const [lots, markOf] = [await readPlan(), openMarks()];
@@ -123,10 +139,12 @@ export async function addFinalDays(store: Pick<Store, "db" | "transaction">, pla
     // One month at a time and the newest first, so that no new day waits for years of the past.
     const added = lots.flatMap(findNewestTask);
     const isAnew = added.length === 0;
-    const tasks = isAnew ? lots.flatMap(listMonths).filter((task) => outdated.has(nameMonth(task))) : added;
+    const tasks = isAnew
+      ? lots.flatMap(listMonths).filter((task) => !task.lot.isFull && outdated.has(nameMonth(task)))
+      : added;
     const month = tasks.reduce((newest, task) => (task.month > newest ? task.month : newest), "");
     if (tasks.length === 0) {
-      const isOpen = lots.some((lot) => Object.values(lot.months).some(lacksFiles));
+      const isOpen = lots.some((lot) => !lot.isFull && Object.values(lot.months).some(lacksFiles));
       const troubles = [...(isOpen && missing !== undefined ? [missing] : []), ...failed.values()];
       return { isWhole: !isOpen && failed.size === 0, troubles };
     }
@@ -134,14 +152,17 @@ export async function addFinalDays(store: Pick<Store, "db" | "transaction">, pla
       const marks: string[] = [];
       // The marks come first: a rollback during the reading then shows in the next round.
       for (const { lot, toEpoch } of group) marks.push(await markOf(lot, toEpoch));
-      const fitting = group.map(({ lot }) => lot).filter(({ gpuCount }) => gpuCount <= limitRows(gpuCount));
+      const fitting = group
+        .map(({ lot }) => lot)
+        .filter(({ isFull, gpuCount }) => isFull || gpuCount <= limitRows(gpuCount));
       const read = await readHours(fitting, group[0]!);
       for (const [at, { lot, toEpoch }] of group.entries()) {
         const sums = read.get(lot.lotId);
         if (isAnew) outdated.delete(nameMonth({ lot, month }));
         const lostEpoch = isAnew && sums !== undefined ? findLostEpoch(lot.months[month]!, sums) : undefined;
         if (sums === undefined) await markFull(store.db, lot.lotId);
-        else if (lostEpoch !== undefined) await write(lot, (tx) => markLost(tx, lot, month, lostEpoch));
+        else if (lostEpoch !== undefined)
+          await write(lot, (tx) => amendMonths(tx, lot, { [month]: { ...lot.months[month]!, lostEpoch } }));
         else
           await write(lot, (tx) =>
             writeMonth(tx, lot, { month, added: { ...sums, toEpoch, mark: marks[at]! }, isAnew }),
@@ -170,7 +191,7 @@ function findLostEpoch(stored: StoredMonth, { gaps, unlisted }: LotSums): number
 }
 
 function listMonths(lot: Lot): Task[] {
-  return lot.isFull ? [] : splitByMonth(lot).map((hours) => ({ ...hours, lot }));
+  return splitByMonth(lot).map((hours) => ({ ...hours, lot }));
 }
 
 function findNewestTask(lot: Lot): Task[] {

@@ -41,7 +41,7 @@ export async function readRecord(view: View, lotId: bigint): Promise<LotRecord |
   const olderMonths = Object.keys(months)
     .filter((month) => months[month]!.isDetailed !== true)
     .sort();
-  return { ...record, ...(olderMonths.length > 0 && { olderMonths }) };
+  return { ...record, ...(lot?.isFull === true && { isFull: true }), ...(olderMonths.length > 0 && { olderMonths }) };
 }
 
 export async function readRecordRows(view: View, lotId: bigint, query: RecordQuery): Promise<RecordRows | undefined> {
@@ -78,13 +78,13 @@ export async function readRecordRows(view: View, lotId: bigint, query: RecordQue
 }
 
 /** The hours of a lot's record, and those of them that are unknown. */
-function surveyMonths({ fromEpoch, toEpoch, months, isFull }: StoredLot) {
+function surveyMonths({ fromEpoch, toEpoch, months }: StoredLot) {
   const all = splitByMonth({ fromEpoch, toEpoch });
   const gaps = all.flatMap(({ month, ...hours }) => {
     const stored = months[month];
     const missing = (stored?.gaps ?? []).map((gap) => ({ month, ...gap, isPending: false }));
     const rest = { ...hours, fromEpoch: stored === undefined ? hours.fromEpoch : stored.toEpoch + 1 };
-    return rest.fromEpoch > rest.toEpoch ? missing : [...missing, { month, ...rest, isPending: !isFull }];
+    return rest.fromEpoch > rest.toEpoch ? missing : [...missing, { month, ...rest, isPending: true }];
   });
   const firstEpoch = months[all[0]?.month ?? ""]?.fromEpoch ?? fromEpoch;
   return { span: all.length === 0 ? undefined : { fromEpoch: firstEpoch, toEpoch }, gaps };

@@ -3,7 +3,7 @@ import { MAX_DEVICES } from "../../protocol/telemetry/reading.ts";
 import type { LotRecord } from "../../schemas/record.ts";
 import type { GpuSums, HostSums } from "./sums.ts";
 
-// The hosts of a service record. Downtime belongs to the host that the hour's list names, and a wait to none.
+// The hosts of a service record. Downtime belongs to the host that had the GPU, and a wait to none.
 
 const SHOWN_HOST_COUNT = 6;
 
@@ -17,7 +17,7 @@ interface HostedGpu extends HostSums {
   readonly gpu: RankedGpu;
 }
 
-/** A GPU is in its last host, and in each earlier one in which it was down. */
+/** A GPU is in its last host, and in each earlier one in which it served or was down. */
 function listPlaces(gpu: RankedGpu): HostedGpu[] {
   const { nodeId, deviceIndex, hosts } = gpu.sums;
   const { downSec = 0, outages } = hosts.find((host) => host.nodeId === nodeId) ?? {};

@@ -20,6 +20,8 @@ import { addHour, indexList, openSums, type GpuList, type Hours, type LotSums } 
 export interface ListedLot extends LotHistory {
   readonly lotId: bigint;
   readonly gpuCount: bigint;
+  /** Its hours are read from its meter alone. */
+  readonly isFull?: boolean;
 }
 
 const KEPT_GPU_COUNT = 300_000;
@@ -69,7 +71,10 @@ export function openHourReader(view: InView, place: ArchivePlace, onMissing: (re
       const [report] = await view((now) => reportsUpTo(now, [epoch]));
       return { epoch: Number(report!.epoch), meters: metersIn(report!, lotIds) };
     };
-    const listed = lots.map((lot) => ({ ...lot, findList: openLists(lot, (root) => readList(root, lot.gpuCount)) }));
+    const listed = lots.map((lot) => ({
+      ...lot,
+      findList: openLists(lot, async (root) => (lot.isFull === true ? undefined : await readList(root, lot.gpuCount))),
+    }));
     let prior = await readReport(BigInt(fromEpoch - 1));
     for (const hour of await view((now) => filedHours(now, BigInt(fromEpoch), BigInt(toEpoch)))) {
       if (hour.dataHash === null) continue; // skipped

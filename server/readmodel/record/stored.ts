@@ -45,6 +45,7 @@ export interface StoredMonth {
 export interface StoredLot extends Hours {
   readonly lotId: bigint;
   readonly version: bigint;
+  /** It has had too many GPUs, so further hours are added only from its meter. */
   readonly isFull: boolean;
   readonly months: Readonly<Record<string, StoredMonth>>;
 }
@@ -99,9 +100,10 @@ async function claimLot(tx: Db, { lotId, version }: StoredLot): Promise<void> {
     throw new Failure("Record_Changed", "another server has added these hours; wait for the next attempt");
 }
 
-export async function markLost(tx: Db, lot: StoredLot, month: string, lostEpoch: number): Promise<void> {
+/** Changes what is noted of some months, and no GPU's row. */
+export async function amendMonths(tx: Db, lot: StoredLot, amended: StoredLot["months"]): Promise<void> {
   await claimLot(tx, lot);
-  const months = { ...lot.months, [month]: { ...lot.months[month], lostEpoch } };
+  const months = { ...lot.months, ...amended };
   await tx.query("update lot_records set months = $2 where lot_id = $1", [lot.lotId, JSON.stringify(months)]);
 }
 
@@ -122,7 +124,7 @@ export async function writeMonth(
   if (added !== undefined) addLater(own, added.gpus);
   if (isAppended) addLater(gpus, added.gpus);
   else for (const name of Object.keys(months).sort()) addLater(gpus, name === month ? own : await readMonth(name));
-  if (added !== undefined && gpus.size > limitRows(lot.gpuCount)) {
+  if (added !== undefined && !lot.isFull && gpus.size > limitRows(lot.gpuCount)) {
     await markFull(tx, lotId);
     return;
   }
@@ -218,6 +220,7 @@ type Details = [
   waitingSec: number,
   hosts: [nodeId: string, deviceIndex: number, downSec: number, outages: Outages][],
   stay: [fromEpoch: number | null, priorEpoch: number | null, toEpoch: number | null, Stay["absences"], number],
+  movedWaitingSec?: number,
 ];
 /** A row of 0.9.0 has no details. */
 type Encoded = [string, number, string, number, number, number[], string, string, Outages, Details?];
@@ -229,6 +232,7 @@ function encodeSums(sums: GpuSums): string {
     waitingSec,
     hosts.map((host) => [host.nodeId, host.deviceIndex, host.downSec, host.outages ?? null]),
     [stay.fromEpoch, stay.priorEpoch, stay.toEpoch, stay.absences, stay.absentHourCount],
+    sums.movedWaitingSec,
   ];
   return JSON.stringify([name, deviceIndex, nodeId, fromAt, listedAt, ...figures, details]);
 }
@@ -255,6 +259,7 @@ export function decodeSums(text: string): GpuSums {
     siteMJ: BigInt(siteMJ),
     outages: outages ?? undefined,
     waitingSec,
+    movedWaitingSec: details?.[3] ?? 0,
     hosts: hosts.map(decodeHost),
     stay: { fromEpoch, priorEpoch, toEpoch, absences, absentHourCount },
   };

@@ -80,8 +80,8 @@ export function placeGpus(gpus: ReadonlyMap<Hex, GpuSums>, roots: readonly RootR
 }
 
 export function describeFigures(
-  sums?: Pick<GpuSums, "use" | "siteMJ" | "outages" | "waitingSec">,
-): Pick<RecordRow, "service" | "isSealed" | "load" | "waitingSec"> {
+  sums?: Pick<GpuSums, "use" | "siteMJ" | "outages" | "waitingSec" | "movedWaitingSec">,
+): Pick<RecordRow, "service" | "isSealed" | "load" | "waitingSec" | "movedWaitingSec"> {
   if (sums === undefined || sums.use.owedSec === 0) return { service: null, isSealed: false, load: null };
   const { use, siteMJ } = sums;
   const [owedGpuSec, availableGpuSec] = [BigInt(use.owedSec - use.curtailedSec), BigInt(use.availableSec)];
@@ -101,7 +101,10 @@ export function describeFigures(
             hasReading: outage.hasReading,
           },
   };
-  const waits = sums.waitingSec > 0 && { waitingSec: String(sums.waitingSec) };
+  const waits = {
+    ...(sums.waitingSec > 0 && { waitingSec: String(sums.waitingSec) }),
+    ...(sums.movedWaitingSec > 0 && { movedWaitingSec: String(sums.movedWaitingSec) }),
+  };
   if (isSealed(use)) return { service, isSealed: true, load: null, ...waits };
   const activeMilliSec = BigInt(use.activeMilliSec);
   // Both sides of the ratio are in 3,600,000ths, so that nothing is rounded before it.
@@ -128,7 +131,7 @@ export function describeAbsences(stay: Stay, gaps: readonly Hours[]): Pick<Recor
 }
 
 function describeFormerHosts(sums: GpuSums | undefined, lastNodeId: string): Pick<RecordRow, "formerHosts"> {
-  const former = sums?.hosts.filter(({ nodeId }) => nodeId !== lastNodeId) ?? [];
+  const former = sums?.hosts.filter(({ nodeId, downSec }) => nodeId !== lastNodeId && downSec > 0) ?? [];
   if (former.length === 0) return {};
   return { formerHosts: former.map(({ nodeId, downSec }) => ({ nodeId, downSec: String(downSec) })) };
 }
@@ -230,6 +233,7 @@ export function summarise(all: readonly RecordedGpu[], growth: Meter, runCount: 
     use,
     siteMJ,
     waitingSec,
+    movedWaitingSec: gpus.reduce((sum, { sums }) => sum + sums.movedWaitingSec, 0),
     outages: longest && { first: longest, longest, last: longest },
   });
 

@@ -173,6 +173,17 @@ describe("the service record that an audit recomputes", () => {
       expect(compare(own.rows, { gpuCount: 4 })).to.deep.equal(["summary: gpuCount 4"]);
     });
 
+    it("in what the meter shows for unknown hours, once the server has read them", async () => {
+      const gaps = [{ month: "1970-01", fromEpoch: "1", toEpoch: "2", isPending: true }];
+      const tabulate = async (isPending: boolean) =>
+        (await recompute({ served: { toEpoch: "23", gaps: [{ ...gaps[0]!, isPending }] } })).tabulateAsServed();
+      expect((await tabulate(true)).record).not.to.have.property("unassigned");
+      own = await tabulate(false);
+      expect(compare(own.rows, { isFull: true })).to.deep.equal([]);
+      const unassigned = { ...own.record.unassigned!, downSec: "0" };
+      expect(compare(own.rows, { unassigned }).join()).to.match(/^summary: unassigned/);
+    });
+
     it("in a row that is missing, repeated or invented", () => {
       const [first, ...others] = own.rows;
       expect(compare(others)).to.deep.equal(["GPU 0, all months 0 rows"]);

@@ -257,7 +257,7 @@ describe("the stored service record", () => {
     ]);
   });
 
-  it("stops for a lot that swaps all its GPUs each hour, keeps its earlier days, and goes on with the next lot", async () => {
+  it("follows only the meter of a lot that swaps all its GPUs each hour, keeps its earlier days, and goes on with the next lot", async () => {
     const batch = (index: number) => Array.from({ length: 500 }, (_, n) => 500 * index + n);
     await told.regroup(batch(1));
     await told.report(26);
@@ -274,8 +274,12 @@ describe("the stored service record", () => {
     await told.report(14, () => null);
     await told.regroup([1]);
     await told.report(26);
-    await add();
-    const { gpuCount, gaps } = await readRecord(2n);
+    expect(await add()).to.deep.equal({ isWhole: true, troubles: [] });
+    const { gpuCount, gaps, isFull, unassigned } = await readRecord(2n);
+    expect([isFull, unassigned?.owedSec, unassigned?.downSec]).to.deep.equal([
+      true,
+      ...[24, 22].map((count) => String(count * 500 * 3600)),
+    ]);
     expect([gpuCount, gaps.map(({ isPending }) => isPending)]).to.deep.equal([500, [false]]);
     expect((await readRecord(3n)).total.service!.owedSec).to.equal("86400");
   });

@@ -67,7 +67,7 @@ describe("a service record that 0.9.0 stored", () => {
     const remade = await readTable();
     expect(remade.record).to.deep.include({ gaps: [], isSameAsMeter: true }).and.not.have.property("olderMonths");
     expect(remade.record.hosts.map(({ nodeId, downSec }) => `${nodeId}: ${Number(downSec) / 3600}`)).to.deep.equal([
-      "1: 14",
+      "1: 18",
       "3: 8",
     ]);
     const listJanuary = (rows: RecordRow[]) =>
@@ -86,6 +86,7 @@ describe("a service record that 0.9.0 stored", () => {
     const { isWhole, troubles } = await told.add();
     const { olderMonths, total } = await told.readRecord();
     expect([isWhole, troubles.length, olderMonths]).to.deep.equal([false, 1, ["2026-02"]]);
+    expect((await told.readRecord()).unassigned?.downSec, "the outage that it left out").to.equal(String(3 * 4 * 3600));
     // Two hours of the new day were in the missing file.
     expect(Number(total.service!.owedSec) - Number(RELEASED.record.total.service!.owedSec)).to.equal(3 * 22 * 3600);
 

@@ -146,6 +146,7 @@ function Reliable({ record }: AnswersProps) {
   const host = hostCount > 1 && hosts[0]?.downSec !== "0" ? hosts[0] : undefined;
   const outage = service?.longestOutage;
   const unassignedSec = unassigned?.downSec ?? "0";
+  const isMetered = unassigned !== undefined && !gaps.some(({ isPending }) => isPending);
   const describeOutages = () => {
     if (outage) return words.longestOutage(countText(outage.hourCount, language));
     if (service === null || unassignedSec !== "0") return undefined;
@@ -156,7 +157,7 @@ function Reliable({ record }: AnswersProps) {
     <Answer
       title={words.reliable}
       figure={percentDownText(availabilityBps)}
-      unit={unassigned ? words.meteredAvailability : gaps.length > 0 ? words.knownAvailability : words.availability}
+      unit={isMetered ? words.meteredAvailability : gaps.length > 0 ? words.knownAvailability : words.availability}
       lines={[
         service !== null && line(words[nameSpared(none.mostDownSec, gaps, waitingSec)], none, "senior"),
         some.gpuCount > 0 && line(words.downUpTo(down(some.mostDownSec)), some, "equity"),

@@ -116,7 +116,7 @@ function About({ lot, period }: { lot: LotDetail; period: Period | undefined }) 
 
 /** What a reader must know before any figure: that the totals are not the chain's, or that hours are missing. */
 function Doubts({
-  record: { isSameAsMeter, gaps, unassigned, unlisted = [], olderMonths = [] },
+  record: { isSameAsMeter, gaps, isFull = false, unassigned, unlisted = [], olderMonths = [] },
 }: {
   record: LotRecord;
 }) {
@@ -141,7 +141,8 @@ function Doubts({
       )}
       {gaps.length > 0 && (
         <Notice tone="warn" title={words.gaps}>
-          {pending !== "" && words.gapsPending(pending)} {lacking !== "" && words.gapsLacking(lacking)}{" "}
+          {pending !== "" && words.gapsPending(pending)}{" "}
+          {isFull ? words.gapsFull : lacking !== "" && words.gapsLacking(lacking)}{" "}
           {unassigned ? words.gapsMetered(formatDownBriefly(unassigned.downSec, language)) : words.gapsHint}
         </Notice>
       )}

@@ -37,7 +37,7 @@ export function WholeRow({ isOpen = false, children }: { isOpen?: boolean; child
 }
 
 interface FigureCellsProps {
-  figures: Figures & Pick<RecordRow, "formerHosts">;
+  figures: Figures & Pick<RecordRow, "formerHosts" | "absentHourCount">;
   /** The GPU whose outage can be proven. A lot's totals have none. */
   of?: { lotId: string; deviceId: string };
   isMonth?: boolean;
@@ -48,7 +48,16 @@ interface FigureCellsProps {
 export function FigureCells({ figures, of, isMonth = false, isBad = false }: FigureCellsProps) {
   const words = useWords(serviceWords);
   const { language } = useLanguage();
-  const { service, isSealed, load, unknownHourCount, waitingSec, formerHosts = [] } = figures;
+  const {
+    service,
+    isSealed,
+    load,
+    unknownHourCount,
+    waitingSec,
+    movedWaitingSec,
+    absentHourCount,
+    formerHosts = [],
+  } = figures;
   if (service === null)
     return (
       <End span={6}>
@@ -78,6 +87,10 @@ export function FigureCells({ figures, of, isMonth = false, isBad = false }: Fig
           <small key={nodeId}>{words.inFormerHost(formatDownBriefly(downSec, language), nodeId)}</small>
         ))}
         {waitingSec !== undefined && <small>{words.ofWaiting(formatDownBriefly(waitingSec, language))}</small>}
+        {movedWaitingSec !== undefined && <small>{words.ofMoved(formatDownBriefly(movedWaitingSec, language))}</small>}
+        {absentHourCount !== undefined && (
+          <small className="warn">{words.unknownAway(countText(absentHourCount, language))}</small>
+        )}
       </End>
       <End>
         {outage === null && <span className="dim">{words.none}</span>}

@@ -25,6 +25,8 @@ export const serviceWords = withLabels({
     gaps: "Some hours are not known",
     gapsPending: (months: string) => `The server has yet to read hours of ${months}.`,
     gapsLacking: (months: string) => `The server cannot read hours of ${months}.`,
+    gapsFull:
+      "The operator has listed more GPUs in this lot than a record can hold, so further hours are known only for the whole lot.",
     gapsHint: "Every figure leaves these hours out, so a GPU may have had more downtime and more load than is shown.",
     gapsMetered: (count: string) =>
       `The figures of GPUs and hosts leave these hours out. In those that were read, the chain shows ${counted(count, "GPU-hour")} down, which the lot's availability includes.`,
@@ -125,6 +127,8 @@ export const serviceWords = withLabels({
     absent: (spans: string) => `It was not in the lot's list ${spans}.`,
     inFormerHost: (count: string, nodeId: string) => `${count} h in host ${nodeId}`,
     ofWaiting: (count: string) => `${count} h awaiting an auditor`,
+    ofMoved: (count: string) => `${count} h moved, and not yet attested`,
+    unknownAway: (count: string) => `not known for ${count} h away`,
     to: (day: string) => `to ${day}`,
     stillListed: "still listed there",
     noFigures: "Not known: the server has no hour of this time",
@@ -187,6 +191,8 @@ export const serviceWords = withLabels({
     gaps: "不明な時間帯があります",
     gapsPending: (months) => `${months}には、サーバーがまだ読み込んでいない時間帯があります。`,
     gapsLacking: (months) => `${months}には、サーバーが読み込めない時間帯があります。`,
+    gapsFull:
+      "GPU事業者がこのロットに登録したGPUの数が履歴の上限を超えたため、以降の時間帯はロット全体の数値しか分かりません。",
     gapsHint: "どの数値にもこの時間帯は含まれないため、実際の停止時間と演算時間は表示より長い可能性があります。",
     gapsMetered: (count) =>
       `GPUとホストの数値には、この時間帯は含まれません。そのうち読み込み済みの時間帯には、チェーン上で延べ${count}時間の停止があり、ロットの稼働率はこれを含みます。`,
@@ -282,6 +288,8 @@ export const serviceWords = withLabels({
     absent: (spans) => `${spans}は、ロットの一覧にありませんでした。`,
     inFormerHost: (count, nodeId) => `ホスト${nodeId}で${count}時間`,
     ofWaiting: (count) => `うち監査待ち${count}時間`,
+    ofMoved: (count) => `うち移動後の未監査${count}時間`,
+    unknownAway: (count) => `不在の${count}時間は不明`,
     to: (day) => `${day}まで`,
     stillListed: "現在も登録中",
     noFigures: "不明：この期間の記録がサーバーにありません",
