@@ -63,6 +63,9 @@ const FIGURES = {
       description: "the part of the downtime in which no attestation in force had the GPU",
     }),
   ),
+};
+
+const MOVED = {
   movedWaitingSec: Type.Optional(
     Type.String({
       ...U64,
@@ -99,6 +102,7 @@ export const RecordRowSchema = Type.Object(
       }),
     ),
     ...ABSENCES,
+    ...MOVED,
   },
   strict,
 );
@@ -196,7 +200,7 @@ export const RecordSchema = Type.Object(
     ),
     gpuCount: Type.Integer({ ...Count, description: "the GPUs with a row, those that were taken out included" }),
     replacedCount: Count,
-    total: Type.Object(FIGURES, strict),
+    total: Type.Object({ ...FIGURES, ...MOVED }, strict),
     meter: orNull(
       Type.Object(
         { availableSec: U64, load: orNull(LoadSchema) },

@@ -674,6 +674,12 @@ describe("the figures that a page draws", function () {
       "| Down in unknown hours | 1.5 GPU-hours |",
       "!No GPU was down",
     );
+    const unread = [{ month: "1970-01", fromEpoch: "1", toEpoch: "2", isPending: true }];
+    check(
+      "do not give the chain's word for hours that are not yet read",
+      { ...partial, record: { unassigned, gaps: unread } },
+      "| 75.00% available in the known hours |",
+    );
     const waiting = { lives: ["wwww", "ww~~"] };
     check(
       "name a wait, and blame no host for it",
