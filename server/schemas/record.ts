@@ -60,16 +60,7 @@ const FIGURES = {
   waitingSec: Type.Optional(
     Type.String({
       ...U64,
-      description: "the part of the downtime in which no attestation in force had the GPU",
-    }),
-  ),
-};
-
-const MOVED = {
-  movedWaitingSec: Type.Optional(
-    Type.String({
-      ...U64,
-      description: "the part of the outages in which an attested GPU had a new host or index that awaited an auditor",
+      description: "the part of the downtime in which readings were not allowed until an auditor attested",
     }),
   ),
 };
@@ -102,7 +93,6 @@ export const RecordRowSchema = Type.Object(
       }),
     ),
     ...ABSENCES,
-    ...MOVED,
   },
   strict,
 );
@@ -200,7 +190,7 @@ export const RecordSchema = Type.Object(
     ),
     gpuCount: Type.Integer({ ...Count, description: "the GPUs with a row, those that were taken out included" }),
     replacedCount: Count,
-    total: Type.Object({ ...FIGURES, ...MOVED }, strict),
+    total: Type.Object(FIGURES, strict),
     meter: orNull(
       Type.Object(
         { availableSec: U64, load: orNull(LoadSchema) },

@@ -242,7 +242,7 @@ describe("a lot's service record", function () {
     expect(visitor.complaints).to.deep.equal([]);
   });
 
-  it("shows a dead host, a move, a missing list and a GPU's time in another lot, in both languages", async () => {
+  it("shows a dead host, waits, a missing list and a GPU's time in another lot, in both languages", async () => {
     const told = await openRepairs("01-30");
     const readTold = async () => {
       await tellRepairs(told);
@@ -278,8 +278,9 @@ describe("a lot's service record", function () {
     await rowOf(lent).getByRole("button").click();
     await page.getByText(/It was not in the lot's list from Feb 3, 2026 .+ to Feb 5, 2026/).waitFor();
     expect(await page.innerText("main")).to.match(/For 4 hours of Feb 2026, the server lacks a list/);
+    expect(await page.locator(".answers").innerText()).to.match(/Waiting for an auditor\s+4 GPU-hours/);
     expect(await page.getByRole("group", { name: "Host 1" }).innerText()).to.contain("Since moved to host 3: 2 GPUs");
-    expect(await rowOf(moved).innerText()).to.match(/7 h in host 1\s+2 h moved, and not yet attested/);
+    expect(await rowOf(moved).innerText()).to.match(/5 h in host 1\s+2 h awaiting an auditor/);
     expect(await rowOf(lent).innerText()).to.match(/Away for 48 hours[^]+Lot 2[^]+10 h down there/);
     await lookAt(page, "audit-record-repairs");
     expect(visitor.complaints).to.deep.equal([]);

@@ -695,7 +695,6 @@ describe("the figures that a page draws", function () {
     );
     checkGpu("have a GPU's wait", { lives: ["w~~"] }, "| 1.0 | 2.0 | 2 h awaiting an auditor | None |");
     checkGpu("say that an absence may hide downtime", { gpu: { absentHourCount: 15 } }, "not known for 15 h away");
-    checkGpu("name the hours after a move", { gpu: { movedWaitingSec: "7200" } }, "2 h moved, and not yet attested");
     const elsewhere = {
       deviceId: identityAnchor(nameGpu(0)),
       lotId: "2",

@@ -45,7 +45,6 @@ const FROM_LISTS = [
 const FROM_DETAILS = [
   "longestOutage",
   "waitingSec",
-  "movedWaitingSec",
   "formerHosts",
   "absentHourCount",
   "absences",

@@ -3,7 +3,7 @@ import { MAX_DEVICES } from "../../protocol/telemetry/reading.ts";
 import type { LotRecord } from "../../schemas/record.ts";
 import type { GpuSums, HostSums } from "./sums.ts";
 
-// The hosts of a service record. Downtime belongs to the host that had the GPU, and a wait to none.
+// The hosts of a service record. Downtime belongs to the host that the hour's list names, and a wait to none.
 
 const SHOWN_HOST_COUNT = 6;
 

@@ -220,7 +220,6 @@ type Details = [
   waitingSec: number,
   hosts: [nodeId: string, deviceIndex: number, downSec: number, outages: Outages][],
   stay: [fromEpoch: number | null, priorEpoch: number | null, toEpoch: number | null, Stay["absences"], number],
-  movedWaitingSec?: number,
 ];
 /** A row of 0.9.0 has no details. */
 type Encoded = [string, number, string, number, number, number[], string, string, Outages, Details?];
@@ -232,7 +231,6 @@ function encodeSums(sums: GpuSums): string {
     waitingSec,
     hosts.map((host) => [host.nodeId, host.deviceIndex, host.downSec, host.outages ?? null]),
     [stay.fromEpoch, stay.priorEpoch, stay.toEpoch, stay.absences, stay.absentHourCount],
-    sums.movedWaitingSec,
   ];
   return JSON.stringify([name, deviceIndex, nodeId, fromAt, listedAt, ...figures, details]);
 }
@@ -259,7 +257,6 @@ export function decodeSums(text: string): GpuSums {
     siteMJ: BigInt(siteMJ),
     outages: outages ?? undefined,
     waitingSec,
-    movedWaitingSec: details?.[3] ?? 0,
     hosts: hosts.map(decodeHost),
     stay: { fromEpoch, priorEpoch, toEpoch, absences, absentHourCount },
   };

@@ -55,10 +55,8 @@ export interface GpuSums {
   /** Its part of the site's energy. */
   siteMJ: bigint;
   outages: Outages | undefined;
-  /** The part of its downtime in which no attestation in force had it. */
+  /** The part of its downtime in which it was not allowed to report, for lack of an attestation. */
   waitingSec: number;
-  /** The part of its outages in which it could not report, because it had left the place where it was attested. */
-  movedWaitingSec: number;
   hosts: readonly HostSums[];
   stay: Stay;
 }
@@ -160,8 +158,7 @@ export function addHour(sums: LotSums, hour: LotHour): void {
   for (const [deviceId, { name, nodeId, deviceIndex }] of list ?? []) {
     let gpu = sums.gpus.get(deviceId);
     if (gpu === undefined) {
-      const waits = { waitingSec: 0, movedWaitingSec: 0 };
-      const unused = { use: { ...NO_USE }, siteMJ: 0n, outages: undefined, ...waits, hosts: [], stay: openStay() };
+      const unused = { use: { ...NO_USE }, siteMJ: 0n, outages: undefined, waitingSec: 0, hosts: [], stay: openStay() };
       sums.gpus.set(deviceId, (gpu = { name, deviceIndex, nodeId, fromAt: listedAt, listedAt, ...unused }));
     } else {
       if (gpu.listedAt !== listedAt) Object.assign(gpu, { deviceIndex, nodeId, listedAt });
@@ -173,13 +170,13 @@ export function addHour(sums: LotSums, hour: LotHour): void {
     const { use } = gpu;
     const [beforeMJ, beforeSec] = [use.energyMJ, downSecOf(use)];
     use.owedSec += HOUR_SEC;
-    // An operator can move a dead GPU at will, so an attested one keeps its downtime, in the host where it was seen.
-    const place = row === undefined && attested !== undefined ? attested.get(deviceId) : { nodeId, deviceIndex };
-    if (place === undefined) {
-      gpu.waitingSec += HOUR_SEC;
-      continue;
+    if (row === undefined && attested !== undefined) {
+      const seen = attested.get(deviceId);
+      if (seen?.deviceIndex !== deviceIndex || seen.nodeId !== nodeId) {
+        gpu.waitingSec += HOUR_SEC;
+        continue;
+      }
     }
-    if (place.deviceIndex !== deviceIndex || place.nodeId !== nodeId) gpu.movedWaitingSec += HOUR_SEC;
     if (row !== undefined) addRow([use], row);
     // Hosts and cooling are known only for the lot. A GPU bears them in proportion to its own energy.
     if (growth.gpuEnergyWh > 0n)
@@ -193,7 +190,7 @@ export function addHour(sums: LotSums, hour: LotHour): void {
     const outage = { ...hours, priorEpoch, hourCount: 1, deviceIndex, hasReading };
     const outages = hasReading && hasServed(row) ? undefined : { first: outage, longest: outage, last: outage };
     gpu.outages = joinOutages(gpu.outages, outages);
-    gpu.hosts = addHost(gpu.hosts, { nodeId: place.nodeId, deviceIndex: place.deviceIndex, downSec, outages });
+    gpu.hosts = addHost(gpu.hosts, { nodeId, deviceIndex, downSec, outages });
   }
 }
 
@@ -221,7 +218,6 @@ export function addLater(gpus: Map<Hex, GpuSums>, later: ReadonlyMap<Hex, GpuSum
         siteMJ: before.siteMJ + next.siteMJ,
         outages: joinOutages(before.outages, next.outages),
         waitingSec: before.waitingSec + next.waitingSec,
-        movedWaitingSec: before.movedWaitingSec + next.movedWaitingSec,
         hosts: next.hosts.reduce(addHost, before.hosts),
         stay: joinStays(before.stay, next.stay),
       });

@@ -80,8 +80,8 @@ export function placeGpus(gpus: ReadonlyMap<Hex, GpuSums>, roots: readonly RootR
 }
 
 export function describeFigures(
-  sums?: Pick<GpuSums, "use" | "siteMJ" | "outages" | "waitingSec" | "movedWaitingSec">,
-): Pick<RecordRow, "service" | "isSealed" | "load" | "waitingSec" | "movedWaitingSec"> {
+  sums?: Pick<GpuSums, "use" | "siteMJ" | "outages" | "waitingSec">,
+): Pick<RecordRow, "service" | "isSealed" | "load" | "waitingSec"> {
   if (sums === undefined || sums.use.owedSec === 0) return { service: null, isSealed: false, load: null };
   const { use, siteMJ } = sums;
   const [owedGpuSec, availableGpuSec] = [BigInt(use.owedSec - use.curtailedSec), BigInt(use.availableSec)];
@@ -101,10 +101,7 @@ export function describeFigures(
             hasReading: outage.hasReading,
           },
   };
-  const waits = {
-    ...(sums.waitingSec > 0 && { waitingSec: String(sums.waitingSec) }),
-    ...(sums.movedWaitingSec > 0 && { movedWaitingSec: String(sums.movedWaitingSec) }),
-  };
+  const waits = sums.waitingSec > 0 && { waitingSec: String(sums.waitingSec) };
   if (isSealed(use)) return { service, isSealed: true, load: null, ...waits };
   const activeMilliSec = BigInt(use.activeMilliSec);
   // Both sides of the ratio are in 3,600,000ths, so that nothing is rounded before it.
@@ -233,7 +230,6 @@ export function summarise(all: readonly RecordedGpu[], growth: Meter, runCount: 
     use,
     siteMJ,
     waitingSec,
-    movedWaitingSec: gpus.reduce((sum, { sums }) => sum + sums.movedWaitingSec, 0),
     outages: longest && { first: longest, longest, last: longest },
   });
 

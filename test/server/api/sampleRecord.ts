@@ -19,13 +19,7 @@ export function sampleRecord(): Pick<Sources, "record" | "recordRows"> {
   addHour(sums, { ...hour, epoch: 490_001, priorEpoch: 490_000, rows: new Map() });
   const gpus = placeGpus(sums.gpus, []);
   const absences = [{ fromEpoch: "489000", toEpoch: "489001" }];
-  const repairs = {
-    waitingSec: "3600",
-    movedWaitingSec: "60",
-    formerHosts: [{ nodeId: "2", downSec: "60" }],
-    absentHourCount: 2,
-    absences,
-  };
+  const repairs = { waitingSec: "3600", formerHosts: [{ nodeId: "2", downSec: "60" }], absentHourCount: 2, absences };
   const page = {
     items: listRows(gpus[0]!, [], []).map((gpu) => ({ ...gpu, ...repairs })),
     next: null,

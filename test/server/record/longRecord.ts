@@ -23,7 +23,6 @@ export async function writeYearOfRecord(store: Store, lotId: bigint, gpuCount: n
       siteMJ: 2n * use.energyMJ,
       outages: undefined,
       waitingSec: 0,
-      movedWaitingSec: 0,
       hosts: [],
       stay,
     };

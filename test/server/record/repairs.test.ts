@@ -45,13 +45,11 @@ describe("the service record of a lot whose list changes", () => {
       await told.attest();
       await finish();
       const { hosts, hostCount, total } = await told.readRecord();
-      expect([hostCount, countHours(total.service!.downSec), countHours(total.movedWaitingSec)]).to.deep.equal([
-        2, 14, 4,
-      ]);
-      expect(hosts[0]).to.include({ nodeId: "1", downSec: "50400", longestOutageHourCount: 7, isDownTogether: true });
+      expect([hostCount, countHours(total.service!.downSec), countHours(total.waitingSec)]).to.deep.equal([2, 14, 4]);
+      expect(hosts[0]).to.include({ nodeId: "1", downSec: "36000", longestOutageHourCount: 5, isDownTogether: true });
       expect(hosts[0]!.gpus.map(({ movedToNodeId }) => movedToNodeId)).to.deep.equal(["3", "3"]);
       expect(hosts[1]).to.include({ nodeId: "3", downSec: "0", longestOutageHourCount: 0, isDownTogether: false });
-      expect(await told.readGpu(1)).to.deep.include({ nodeId: "3", formerHosts: [{ nodeId: "1", downSec: "25200" }] });
+      expect(await told.readGpu(1)).to.deep.include({ nodeId: "3", formerHosts: [{ nodeId: "1", downSec: "18000" }] });
     });
 
     it("and does not say that all its GPUs were down if the sound ones have moved too", async () => {
@@ -123,32 +121,25 @@ describe("the service record of a lot whose list changes", () => {
       expect(await listDowntime()).to.include.members(["3: 0 0 0", "4: 3 3 0", "5: 2 2 0"]);
     });
 
-    for (const [what, list] of [
-      ["index", [2, 1, 3]],
-      ["host", [[1, 2], [2, 2], 3]],
-    ] as const)
-      it(`no hour of dead GPUs that were given another ${what} for the time of their outage`, async () => {
-        await told.swap(list);
-        await told.report(20, silence(1, 2));
-        await told.swap([1, 2, 3]);
-        await finish();
-        expect(await listDowntime()).to.deep.equal(["1: 20 0 20", "2: 20 0 20", "3: 0 0 0"]);
-        expect(await listHosts()).to.deep.equal(["1: 40"]);
-        expect(countHours((await told.readGpu(1)).movedWaitingSec)).to.equal(20);
-      });
+    it("the hours of GPUs whose indexes were exchanged, which still count as down", async () => {
+      await told.swap([2, 1, 3]);
+      await told.report(20, silence(1, 2));
+      await told.swap([1, 2, 3]);
+      await finish();
+      expect(await listDowntime()).to.deep.equal(["1: 20 20 0", "2: 20 20 0", "3: 0 0 0"]);
+    });
 
     it("no hour of a GPU that may report, whose outage a long wait of others does not hide", async () => {
-      await told.swap([4, 5, 3]);
-      Object.assign(told.lot(), { numbers: [4, 5, 3] });
+      await told.swap([2, 1, 3]);
       await told.report(1, () => null);
-      await told.report(20, silence(4, 5));
+      await told.report(20, silence(1, 2));
       await told.attest();
       await finish();
-      expect(await listDowntime()).to.include.members(["4: 21 21 0", "5: 21 21 0", "3: 1 0 1"]);
+      expect(await listDowntime()).to.deep.equal(["2: 21 21 0", "1: 21 21 0", "3: 1 0 1"]);
       expect((await told.readRecord()).downtime.worst).to.include({ gpuCount: 1, mostDownSec: "3600" });
     });
 
-    it("no hour of a moved GPU, whose outage names only the hours before it was attested or put back", async () => {
+    it("no hour after the attestation, and none of a GPU that a second swap has put back", async () => {
       await told.swap([[1, 2], [2, 2], 3]);
       await told.report(2, silence(1, 2));
       await told.swap([[1, 2], 2, 3]);
@@ -156,26 +147,23 @@ describe("the service record of a lot whose list changes", () => {
       await told.attest();
       await told.report(4, silence(1));
       await finish();
-      expect(await listDowntime()).to.deep.equal(["1: 9 0 9", "2: 5 0 5", "3: 0 0 0"]);
-      const moved = [await told.readGpu(1), await told.readGpu(2)];
-      expect(moved.map(({ movedWaitingSec }) => countHours(movedWaitingSec))).to.deep.equal([5, 2]);
+      expect(await listDowntime()).to.deep.equal(["1: 9 5 4", "2: 5 2 3", "3: 0 0 0"]);
     });
 
     it("no more hours than an attestation leaves that was found late", async () => {
-      await told.swap([1, 2, 4]);
-      Object.assign(told.lot(), { numbers: [1, 2, 4] });
-      await told.report(2, silence(4));
+      await told.swap([1, 2, [3, 2]]);
+      await told.report(2, silence(3));
       await told.attest();
-      await told.report(1, silence(4));
+      await told.report(1, silence(3));
       await finish();
       const rename = (from: string, to: string) =>
         told.store.db.query("update events set name = $2 where name = $1 and block > 5", [from, to]);
       await rename("Attested", "Hidden");
       await told.add();
-      expect(await listDowntime()).to.include("4: 3 3 0");
+      expect((await listDowntime())[2]).to.equal("3: 3 3 0");
       await rename("Hidden", "Attested");
       await told.add();
-      expect(await listDowntime()).to.include("4: 3 2 1");
+      expect((await listDowntime())[2]).to.equal("3: 3 2 1");
     });
 
     it("the hours of all GPUs once level 1 has ended, unless the lot is frozen", async () => {
@@ -189,7 +177,7 @@ describe("the service record of a lot whose list changes", () => {
       await told.tell("registry", "DuplicateProven", { lotId: "1" });
       await told.report(3, () => null);
       await finish();
-      expect(await listDowntime()).to.deep.equal(["1: 9 4 3", "2: 9 4 3", "3: 9 4 3"]);
+      expect(await listDowntime()).to.deep.equal(["1: 9 4 3", "2: 9 4 3", "3: 9 6 3"]);
     });
   });
 

@@ -67,7 +67,7 @@ describe("a service record that 0.9.0 stored", () => {
     const remade = await readTable();
     expect(remade.record).to.deep.include({ gaps: [], isSameAsMeter: true }).and.not.have.property("olderMonths");
     expect(remade.record.hosts.map(({ nodeId, downSec }) => `${nodeId}: ${Number(downSec) / 3600}`)).to.deep.equal([
-      "1: 18",
+      "1: 14",
       "3: 8",
     ]);
     const listJanuary = (rows: RecordRow[]) =>

@@ -48,16 +48,7 @@ interface FigureCellsProps {
 export function FigureCells({ figures, of, isMonth = false, isBad = false }: FigureCellsProps) {
   const words = useWords(serviceWords);
   const { language } = useLanguage();
-  const {
-    service,
-    isSealed,
-    load,
-    unknownHourCount,
-    waitingSec,
-    movedWaitingSec,
-    absentHourCount,
-    formerHosts = [],
-  } = figures;
+  const { service, isSealed, load, unknownHourCount, waitingSec, absentHourCount, formerHosts = [] } = figures;
   if (service === null)
     return (
       <End span={6}>
@@ -87,7 +78,6 @@ export function FigureCells({ figures, of, isMonth = false, isBad = false }: Fig
           <small key={nodeId}>{words.inFormerHost(formatDownBriefly(downSec, language), nodeId)}</small>
         ))}
         {waitingSec !== undefined && <small>{words.ofWaiting(formatDownBriefly(waitingSec, language))}</small>}
-        {movedWaitingSec !== undefined && <small>{words.ofMoved(formatDownBriefly(movedWaitingSec, language))}</small>}
         {absentHourCount !== undefined && (
           <small className="warn">{words.unknownAway(countText(absentHourCount, language))}</small>
         )}
