@@ -117,7 +117,9 @@ export async function oracleFindings(
     const out = each.filter(({ isOut }) => isOut);
     const isChainNeeded = out.some(({ faults }) => faults.some(({ watch }) => watch.key.endsWith("/lag")));
     const needs = [...out.map(({ signer }) => `card ${signer}`), ...(isChainNeeded ? ["chain"] : [])];
-    return [await describeLostQuorum(network, quorum, needs), ...findings];
+    const lost = await describeLostQuorum(network, quorum, needs);
+    const doubt = "First check this machine's connection, because no oracle answers it";
+    return [answering.length > 0 ? lost : { ...lost, remedy: `${doubt}. ${lost.remedy!}` }, ...findings];
   }
   const well = each.filter(({ status, faults }) => status !== undefined && faults.length === 0);
   if (well.length === 0) return findings;
@@ -143,18 +145,20 @@ function completeFault({ stopsVote: _, state, text, consequence, ...rest }: Faul
 }
 
 /** What the ready signers say about an oracle's peer port. One that is not ready may only repeat an old result. */
-export function askWitnesses(signer: string, all: readonly Asked[]): { isReached: boolean; failing: Asked[] } {
+export function askWitnesses(signer: string, all: readonly Asked[]) {
   const witnesses = all
     .filter(isAnswering)
     .filter((one) => one.signer !== signer && one.status.isSigner && one.status.blockCount !== null);
   const failing = witnesses.filter((one) => !["reached", "unknown"].includes(peerStateAt(one, signer)));
-  return { isReached: witnesses.some((one) => peerStateAt(one, signer) === "reached"), failing };
+  const reachingCount = witnesses.filter((one) => peerStateAt(one, signer) === "reached").length;
+  return { isReached: reachingCount > 0, reachingCount, failing };
 }
 
-/** An oracle whose public address is down still votes for as long as a peer reaches it. */
+/** An oracle whose public address is down still votes while its peers reach it. One of them can lie, so most must say so. */
 function isCutOff({ signer, silence, finding }: Asked, all: readonly Asked[]): boolean {
-  const { isReached, failing } = askWitnesses(signer, all);
-  return !isReached && (silence !== undefined || finding?.state === "fail" || failing.length > 0);
+  const { isReached, reachingCount, failing } = askWitnesses(signer, all);
+  const isSilent = silence !== undefined || finding?.state === "fail";
+  return isSilent ? reachingCount <= failing.length : !isReached && failing.length > 0;
 }
 
 function peerStateAt({ status }: Answering, signer: string): PeerState {

@@ -37,7 +37,7 @@ export function countQuorum(voters: readonly Voter[]): Quorum {
 export function describeAbsence({ neededCount, ableCount, isLost }: Quorum): string {
   if (isLost) return "The quorum is lost, so no report is made";
   const count = ableCount - neededCount + 1;
-  return `Reports go on, but stop if ${counted(count, "more oracle")} ${count === 1 ? "fails" : "fail"}`;
+  return `Reports go on while the others vote, but stop if ${counted(count, "more oracle")} ${count === 1 ? "fails" : "fail"}`;
 }
 
 /** `needs` are the facts by which the missing oracles are known to be missing. */

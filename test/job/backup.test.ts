@@ -113,7 +113,9 @@ describe("rackbond backup", function () {
       if (saved !== undefined) writeFileSync(at(name, "backup/saved.txt"), saved);
       const { out, said } = await runHere(stage.folder, {}, ["backup", "restore", `${name}/backup`, "--folder", name]);
       expect(out, said).to.contain("isMarkLost");
-      return out.includes("isMarkLost: true");
+      const isLost = out.includes("isMarkLost: true");
+      expect(said.includes("only if its key has never signed"), said).to.equal(!isLost);
+      return isLost;
     }
 
     it("lets a new key start", async () => expect(await isMarkLost("new-key", "2020-01-01")).to.equal(false));

@@ -187,6 +187,8 @@ async function restore(folder: string, { json = false, folder: firmFolder }: Fla
   const fileCount = await copyAll({ filesFolder: join(folder, "files") }, placeOf(config), true);
   const isMarkLost = existsSync(join(dataDir, MADE_FILE)) && !existsSync(join(dataDir, MARK_FILE));
   printResult({ rowCount, fileCount, isMarkLost, eventCount, savedAt: savedAt ?? null }, json);
+  if (isOfFormerKey && !isMarkLost)
+    process.stderr.write("The backup is of another report key. Start this oracle only if its key has never signed.\n");
   if (isMarkLost)
     process.stderr.write(
       "The oracle's high-water mark is lost, so it needs a new report key (docs/guide/running/pilot.md#a-lost-machine).\n",

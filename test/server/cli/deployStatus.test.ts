@@ -65,7 +65,7 @@ describe("rackbond deploy status", () => {
     await Promise.all([publicPort.close(), peerPort.close()]);
     await network.probe();
     const { failed, starting, consequences } = await check();
-    expect(consequences).to.deep.equal(["Reports go on, but stop if 1 more oracle fails"]);
+    expect(consequences).to.deep.equal(["Reports go on while the others vote, but stop if 1 more oracle fails"]);
     expectLines(failed, /^fail Oracles Firm B does not answer \(.*ECONNREFUSED\)\. Its firm starts `rackbond oracle`/);
     expectLines(starting("ok Oracles"), /3 of 4 run/);
   });
@@ -96,6 +96,18 @@ describe("rackbond deploy status", () => {
     it("is not said of oracles whose peers still reach them", async () => {
       await Promise.all(network.firms.slice(2).map(({ publicPort }) => publicPort.close()));
       expectLines((await check()).failed, /Firm C .* peers last reached it/, /Firm D .* peers last reached it/);
+    });
+
+    it("is said although one firm claims to reach two that have stopped", async () => {
+      for (const firm of network.firms.slice(2)) await FAULTS["has stopped"]!(firm);
+      await network.firms[0]!.probes.probe();
+      expect((await check()).failed[0]).to.contain("no quorum: 2 of 4");
+    });
+
+    it("names this machine as a possible cause if no oracle answers", async () => {
+      const api = await network.openPortal();
+      await Promise.all(network.firms.map(({ publicPort }) => publicPort.close()));
+      expect((await check(api)).failed[0]).to.match(/no quorum: 0 of 4.*First check this machine's connection/);
     });
 
     it("is said although the last word of a hanging oracle was that it reached them", async () => {

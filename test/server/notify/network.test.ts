@@ -106,7 +106,7 @@ describe("notices of a network's faults", () => {
     await begin();
     await stop(1);
     await expectOnce(
-      /^began critical .*Firm B does not answer .*\. Reports go on, but stop if 1 more oracle fails\. .*$/,
+      /^began critical .*Firm B does not answer .*\. Reports go on while the others vote, but stop if 1 more oracle fails\. .*$/,
     );
     network.firms[2]!.changed.blockCount = null;
     await expectOnce(

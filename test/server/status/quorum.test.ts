@@ -12,10 +12,10 @@ describe("the quorum of a network", () => {
     );
 
   for (const [oracles, consequence] of Object.entries({
-    "aaa-": "Reports go on, but stop if 1 more oracle fails",
-    "aa?b": "Reports go on, but stop if 1 more oracle fails",
-    "???-": "Reports go on, but stop if 1 more oracle fails",
-    "aaaaaa-": "Reports go on, but stop if 2 more oracles fail",
+    "aaa-": "Reports go on while the others vote, but stop if 1 more oracle fails",
+    "aa?b": "Reports go on while the others vote, but stop if 1 more oracle fails",
+    "???-": "Reports go on while the others vote, but stop if 1 more oracle fails",
+    "aaaaaa-": "Reports go on while the others vote, but stop if 2 more oracles fail",
     "aa--": "The quorum is lost, so no report is made",
     "aab-": "The quorum is lost, so no report is made",
     "aaaa---": "The quorum is lost, so no report is made",
