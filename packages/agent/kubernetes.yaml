@@ -78,7 +78,7 @@ spec:
           type: RuntimeDefault
       initContainers:
         - name: folder # Kubernetes makes the node's folder for root
-          image: registry.example/rackbond-agent:0.9.0
+          image: registry.example/rackbond-agent:0.10.0
           command: [chown, "1000:1000", /var/lib/rackbond-agent]
           securityContext:
             runAsUser: 0
@@ -92,7 +92,7 @@ spec:
             - name: data
               mountPath: /var/lib/rackbond-agent
         - name: enrol # makes the node's key, and prints the node's rows for the list of devices
-          image: registry.example/rackbond-agent:0.9.0
+          image: registry.example/rackbond-agent:0.10.0
           args: [enrol]
           envFrom:
             - configMapRef:
@@ -112,7 +112,7 @@ spec:
               mountPath: /var/lib/rackbond-agent
       containers:
         - name: agent
-          image: registry.example/rackbond-agent:0.9.0
+          image: registry.example/rackbond-agent:0.10.0
           envFrom:
             - configMapRef:
                 name: rackbond-agent

@@ -4,7 +4,7 @@
 name: rackbond
 
 x-program: &program
-  image: rackbond:0.9.0
+  image: rackbond:0.10.0
   pull_policy: never
   init: true
   restart: unless-stopped
