@@ -53,7 +53,7 @@ export async function askOracle(
 ): Promise<Asked> {
   const { card, name, signer } = firm;
   if (card === undefined) return firm;
-  const without = (state: CheckState, text: string, remedy: string): Asked => ({
+  const without = (state: CheckState, text: string, remedy: string): Asked & { finding: Fault } => ({
     ...firm,
     finding: {
       state,
@@ -83,7 +83,11 @@ export async function askOracle(
       return without("warn", text, `Its firm upgrades it, and checks that ${card.url} leads to its oracle`);
     }
     if (!isOfDeployment(deployment, status)) return otherDeployment;
-    if (!isSameAddress(status.reportAddress, signer)) return elsewhere(`the oracle ${status.reportAddress}`);
+    if (!isSameAddress(status.reportAddress, signer)) {
+      const other = elsewhere(`the oracle ${status.reportAddress}`);
+      // A successor that waits for its appointment answers the peers' probes, so they seem to reach the old key.
+      return status.isSigner ? other : { ...other, finding: { ...other.finding, stopsVote: true } };
+    }
     // The oracle read its clock at some time during the request.
     const nowAt = Number(status.nowAt);
     return { ...firm, status, aheadSec: nowAt - Math.min(Math.max(nowAt, askedAt), Date.now() / 1000) };
@@ -106,7 +110,7 @@ export async function oracleFindings(
     all.map(async (one) => {
       const own = isAnswering(one) ? await ownFindings(network, one) : [];
       const found = [one.finding, ...own, methodologies.get(one.signer), ...reachFindings(one, answering)];
-      const isOut = own.some(({ stopsVote }) => stopsVote) || isCutOff(one, all);
+      const isOut = found.some((fault) => fault?.stopsVote) || isCutOff(one, all);
       const faults = found.filter((fault) => fault !== undefined);
       return { ...one, faults, isOut, methodologyHash: one.status?.methodologyHash };
     }),

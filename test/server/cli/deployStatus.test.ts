@@ -77,6 +77,8 @@ describe("rackbond deploy status", () => {
       "is not ready": ({ changed }) => (changed.blockCount = null),
       "does not know that it signs": ({ changed }) => (changed.isSigner = false),
       "has another methodology": ({ changed }) => (changed.methodologyHash = id("other")),
+      "has made way for a key that is not appointed yet": ({ changed }) =>
+        Object.assign(changed, { reportAddress: new Wallet(id("new")).address, isSigner: false, peers: [] }),
       "has a closed peer port": ({ peerPort }) => peerPort.close(),
     };
     for (const [fault, cause] of Object.entries(FAULTS))
