@@ -4,10 +4,16 @@ import { readTokenStatus } from "../../actions/stablecoin/tokenStatus.ts";
 import { Failure } from "../../base/failure.ts";
 import { inTurn } from "../../chain/events.ts";
 import { slashesFallenCounters } from "../../older/marks.ts";
-import { buildBondCheck, buildCheckApproval, CHECK_ASSETS, isSameCall } from "../../protocol/bondChecks.ts";
+import {
+  buildBondCheck,
+  buildCheckApproval,
+  CHECK_ASSETS,
+  isBondCheck,
+  isSameCall,
+} from "../../protocol/bondChecks.ts";
 import { answerOr, INTERFACES } from "../../protocol/contracts.ts";
 import { accessOf, proposalId, type Governance, type OfficeCall } from "./authority.ts";
-import { cancelling, proposing, type Act, type Additions } from "./transactions.ts";
+import { actsOf, cancelling, proposing, type Act, type Additions } from "./transactions.ts";
 
 // The checks of new oracles' bonds are proposed, executed and cancelled together with their appointment. An obstacle to
 // a check is only a warning, because the oracles must be replaceable while the token refuses payments.
@@ -79,6 +85,19 @@ export async function planBondChecks(governance: Governance, from: string, acts:
   const obstacle = delaySec > 0 && leaveOut(checks, proposed).length > 0 ? NOT_PROPOSED : funds.obstacle;
   const made = obstacle === undefined ? checks : [];
   return { calls: [...leaveOut(made, acts), ...cancelBeside(made)], warnings: warningsWith(obstacle) };
+}
+
+/** Moves a result's checks of bonds out of its `calls`, because a script may execute or cancel each of those by its id. */
+export function setChecksApart<Result extends { readonly transaction: OfficeCall; readonly calls: readonly object[] }>(
+  governance: Governance,
+  result: Result,
+): Result & { readonly bondChecks?: readonly object[] } {
+  const areChecks = actsOf(governance, result.transaction).map((act) =>
+    isBondCheck(governance.deployment.addresses, act),
+  );
+  if (!areChecks.includes(true)) return result;
+  const calls = result.calls.filter((_, place) => !areChecks[place]);
+  return { ...result, calls, bondChecks: result.calls.filter((_, place) => areChecks[place]) };
 }
 
 function leaveOut(calls: readonly OfficeCall[], others: readonly OfficeCall[]): OfficeCall[] {

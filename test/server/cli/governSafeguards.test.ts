@@ -15,6 +15,7 @@ import { advanceTo, runHour, startRunning, startWorld, type RunningWorld } from 
 
 interface Printed {
   readonly calls: { id: string; action: string; function: string; arguments: object; warning?: string }[];
+  readonly bondChecks: Printed["calls"];
   readonly transaction: { to: string; data: string };
   readonly proposals: object[];
 }
@@ -40,8 +41,9 @@ for (const isOlder of [false, true])
     const govern = async (line: string, key = world.cast.admin) => {
       const { code, said, out } = await run(key, line);
       expect(code, said).to.equal(0);
-      const { calls = [], ...printed } = JSON.parse(out) as Partial<Printed> & Omit<Printed, "calls">;
-      return { ...printed, calls, said, done: calls.map((one) => `${one.action} ${one.function}`).join(", ") };
+      const { calls = [], bondChecks = [], ...printed } = JSON.parse(out) as Printed;
+      const done = [...calls, ...bondChecks].map((one) => `${one.action} ${one.function}`).join(", ");
+      return { ...printed, calls, bondChecks, said, done };
     };
     const listOpen = async () =>
       ((await govern("list --all")).proposals as { status: string }[]).filter(({ status }) =>
@@ -84,10 +86,10 @@ for (const isOlder of [false, true])
 
       it("fails on the chain if the oracle gives notice after the transaction was signed", async () => {
         await postBond();
-        const { transaction, done, said, calls } = await govern(
+        const { transaction, done, said, calls, bondChecks } = await govern(
           `call ${appointment()} --as ${world.cast.admin.address}`,
         );
-        expect([done, calls.flatMap(({ warning }) => warning ?? [])]).to.deep.equal([CHECKED, []]);
+        expect([done, [...calls, ...bondChecks].flatMap(({ warning }) => warning ?? [])]).to.deep.equal([CHECKED, []]);
         expect(said).to.match(isOlder ? /^Warning: With this deployment's Faults.*\n$/ : /^$/);
         const ask = () =>
           answerOrRefusal(world.provider.call({ to: transaction.to, data: transaction.data, from: world.cast.admin }));
@@ -100,11 +102,12 @@ for (const isOlder of [false, true])
 
       it("proposes the checks before the bond is there, and executes them with the proposal's one id", async () => {
         await delay("ADMIN", world.cast.admin, 5 * DAY_SEC);
-        const { calls, said } = await govern(`propose ${appointment()}`);
+        const { calls, bondChecks, said } = await govern(`propose ${appointment()}`);
+        expect(calls.map((one) => one.function)).to.deep.equal(["setConfig"]);
         expect(said).to.contain("lacks its bond").and.contain("needs 0.000002 of the token");
         await postBond();
         await pass(5 * DAY_SEC);
-        expect((await run(world.cast.admin, `execute ${calls[1]!.id}`)).said).to.contain(
+        expect((await run(world.cast.admin, `execute ${bondChecks[0]!.id}`)).said).to.contain(
           "only checks an oracle's bond",
         );
         const listed = (await govern("list")).proposals as { id: string }[];
@@ -120,9 +123,10 @@ for (const isOlder of [false, true])
         await delay("ADMIN", world.cast.admin, 5 * DAY_SEC);
         await govern(`cancel ${(await govern(`propose ${appointment()}`)).calls[0]!.id}`);
         expect(await listOpen()).to.deep.equal([]);
-        const { calls } = await govern(`propose ${appointment()}`);
+        const { calls, bondChecks } = await govern(`propose ${appointment()}`);
         await pass(5 * DAY_SEC);
-        expect((await govern(`execute ${calls.map((one) => one.id).join(" ")}`)).said).to.contain("lacks its bond");
+        const ids = [...calls, ...bondChecks].map((one) => one.id);
+        expect((await govern(`execute ${ids.join(" ")}`)).said).to.contain("lacks its bond");
         expect([await isAppointed(), await listOpen()]).to.deep.equal([true, []]);
       });
 
