@@ -1,6 +1,7 @@
 import { testPlaceAndReports } from "../actions/operator/firstTests.ts";
 import { namedUnitOf } from "../actions/operator/amounts.ts";
 import { lotsOf } from "../actions/pledged.ts";
+import { readCallPrice } from "../model/call/priceNow.ts";
 import { projectSuccessor, readClosingCash, type Move } from "../model/financing/successor.ts";
 import { isOlder } from "../older/marks.ts";
 import { countryText } from "../protocol/bytes.ts";
@@ -27,6 +28,7 @@ export async function previewMove(holder: Holder, from: string, to: string, draw
   const isChecked = !(await isOlder("facility", holder.contracts.facility(to)));
   return [
     await describeCash(holder, from),
+    ...(await describeSurplus(holder, from, movedIds)),
     ...(isChecked ? await warn("countries and reporting", testLots) : []),
     ...(isChecked ? await warn("loan to value and debt service cover", testRatios) : []),
   ];
@@ -42,6 +44,17 @@ export async function describeCash(holder: Holder, address: string): Promise<str
     return `The close of ${address} pays ${amount(cash.equityAssets)} of its cash to ${whom}: ${parts}. Rent or a payment date before the close changes that.`;
   } catch {
     return `The close of ${address} pays its reserve and trapped cash to its equity. The amount could not be read.`;
+  }
+}
+
+/** Says what the price pays the equity beyond the debt; nothing if that is nil. */
+async function describeSurplus(holder: Holder, address: string, lotIds: readonly bigint[]): Promise<string[]> {
+  try {
+    const { classAssets } = await readCallPrice(holder.contracts, address, [...lotIds], await timeOf(holder));
+    const assets = classAssets.at(-1)!;
+    return assets === 0n ? [] : [`Its equity also gets ${holder.amount(assets, address)} of the price.`];
+  } catch {
+    return ["Its equity also gets any part of the price above the debt. The amount could not be read."];
   }
 }
 

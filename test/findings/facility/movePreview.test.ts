@@ -118,6 +118,21 @@ for (const isOlder of [false, true])
       });
     });
 
+    it("names the equity's part of the price, if it has one", async () => {
+      const first = await breach(LOAN, 6);
+      const { next, text } = await moveTo(first, await successorOf(6, 5_160_000, { residual: { principal: 736_000 } }));
+      expect(text).to.not.contain("of the price");
+      await w.months(lotIds, 6, 10);
+      const second = await moveTo(next, await successorOf(10, 5_600_000));
+      const [redeemed] = await next.facility.queryFilter(next.facility.filters.Redeemed());
+      const [senior] = await next.facility.queryFilter(next.facility.filters.ClassRedeemed());
+      const { interestAssets, premiumAssets, principalAssets } = senior!.args;
+      const paid =
+        Number(redeemed!.args.priceAssets - interestAssets - premiumAssets - principalAssets) / Number(w.unit);
+      expect(Math.round(paid)).to.be.above(100_000);
+      expect(figureIn(second.text, /also gets ([\d,.]+) of the price/)).to.be.closeTo(paid, 0.01);
+    });
+
     describe("warns", () => {
       it("of a country that the successor forbids, before anybody subscribes", async () => {
         const old = await breach(LOAN, 6);
