@@ -120,6 +120,19 @@ describe("rackbond backup", function () {
 
     it("lets a new key start", async () => expect(await isMarkLost("new-key", "2020-01-01")).to.equal(false));
 
+    it("does not warn a new key that has its mark", async () => {
+      await isMarkLost("marked", "2020-01-01");
+      writeFileSync(at("marked/data/report.mark"), "{}");
+      const { code, said } = await runHere(stage.folder, {}, [
+        "backup",
+        "restore",
+        "marked/backup",
+        "--folder",
+        "marked",
+      ]);
+      expect([code, said.includes("never signed")], said).to.deep.equal([0, false]);
+    });
+
     it("does not let the old key start", async () => {
       const wallet = stage.world.cast.oracles[0]!;
       writeFileSync(at("old.json"), await encryptKeystore(wallet, "secret", { scrypt: { N: 2 } }), { mode: 0o600 });

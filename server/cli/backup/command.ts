@@ -185,9 +185,10 @@ async function restore(folder: string, { json = false, folder: firmFolder }: Fla
     return [await restoreRows(store, folder), await restoreEvents(store, folder, deployment.id).catch(warnOfEvents)];
   });
   const fileCount = await copyAll({ filesFolder: join(folder, "files") }, placeOf(config), true);
-  const isMarkLost = existsSync(join(dataDir, MADE_FILE)) && !existsSync(join(dataDir, MARK_FILE));
+  const hasMark = existsSync(join(dataDir, MARK_FILE));
+  const isMarkLost = existsSync(join(dataDir, MADE_FILE)) && !hasMark;
   printResult({ rowCount, fileCount, isMarkLost, eventCount, savedAt: savedAt ?? null }, json);
-  if (isOfFormerKey && !isMarkLost)
+  if (isOfFormerKey && !hasMark && !isMarkLost)
     process.stderr.write("The backup is of another report key. Start this oracle only if its key has never signed.\n");
   if (isMarkLost)
     process.stderr.write(
