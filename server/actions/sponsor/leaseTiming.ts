@@ -26,7 +26,7 @@ export async function compareLeaseTimes(
     const risks = [
       dueDays > filedDueDays && {
         en: "A payment date can come before its rent is due.",
-        ja: "賃料の支払期限より前に支払日が来ることがあります。",
+        ja: "賃料の支払期限より前に分配日が来ることがあります。",
       },
       interestCureDays <= cureDays && {
         en: `Enforcement can begin after ${counted(interestCureDays, "day")} of unpaid interest, while a late rent is still in its cure period.`,
