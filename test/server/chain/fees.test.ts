@@ -62,7 +62,7 @@ describe("the costs of a gas key", () => {
 
   it("are not known while the node fails to give the operator's fee", async () => {
     const costs = costsAt(L1_FEES, { getL1Fee: [2_048] }, new Error("too many requests"));
-    expect(await costs.catch((error: Error) => error.message)).to.equal("too many requests");
+    expect(await costs.catch((error: unknown) => (error as Error).message)).to.equal("too many requests");
   });
 
   it("have the gas that Arbitrum asks for data", async () => {
