@@ -41,7 +41,11 @@ for (const isOlder of [false, true])
     const govern = async (line: string, key = world.cast.admin) => {
       const { code, said, out } = await run(key, line);
       expect(code, said).to.equal(0);
-      const { calls = [], bondChecks = [], ...printed } = JSON.parse(out) as Printed;
+      const {
+        calls = [],
+        bondChecks = [],
+        ...printed
+      } = JSON.parse(out) as Partial<Printed> & Omit<Printed, "calls" | "bondChecks">;
       const done = [...calls, ...bondChecks].map((one) => `${one.action} ${one.function}`).join(", ");
       return { ...printed, calls, bondChecks, said, done };
     };
