@@ -11,7 +11,8 @@ import { describeRecord, listRows, placeGpus, summarise } from "../../server/rea
 import { addUp, nameGpu } from "../server/record/lives.ts";
 import { buildPortal, readText, type Drawing, type KeptAnswers } from "./rendering.ts";
 
-// The figures that the Portfolio, the Vault and a service record compute while they are drawn. Their looks are left to test/e2e.
+// The figures that the Portfolio, the Vault, a table of call prices and a service record compute while they are drawn.
+// Their looks are left to test/e2e.
 
 const PARTS = `
 import { Table } from "@mantine/core";
@@ -20,6 +21,7 @@ import { Answers as RecordAnswers } from "/web/pages/audit/record/Answers.tsx";
 import { MeterRow, RestCells } from "/web/pages/audit/record/cells.tsx";
 import { Downtime } from "/web/pages/audit/record/Downtime.tsx";
 import { GpuRows } from "/web/pages/audit/record/GpuRows.tsx";
+import { CallPricesPart } from "/web/pages/facility/CallPricesPart.tsx";
 import { LendPart } from "/web/pages/markets/LendPart.tsx";
 import { useMarketFormatter } from "/web/pages/markets/marketFormatter.tsx";
 import { Answers } from "/web/pages/portfolio/Answers.tsx";
@@ -43,6 +45,7 @@ const parts = {
   vault: inVault(VaultAnswers),
   waits: inVault(WaitsSection),
   lend: (props) => h(LendPart, { ...props, formatter: useMarketFormatter("usd", "A") }),
+  callPrices: CallPricesPart,
   record: RecordAnswers,
   hosts: Downtime,
   gpu: (props) => h(Table, {}, h(GpuRows, props), h(RestCells, { ...props.record, shown: [props.gpu] }), h(MeterRow, props)),
@@ -618,6 +621,24 @@ describe("the figures that a page draws", function () {
         expect(listRed(name, safe), name).to.deep.equal([]);
       }
     });
+  });
+
+  describe("in a table of call prices", () => {
+    const check = casesOf("callPrices", (changes) => {
+      const callPrices = { pricesWad: [130, 120, 110].map(wad), drawnAssets: usd(1_000) };
+      const dates = { callableAt: String(NOW), firstPaymentAt: inDays(31), datesAt: [], paymentCount: 0 };
+      const live = { address: "f", state: "Performing", lotIds: ["1"], paidOffAt: null, unwoundAt: null };
+      return { props: { facility: { ...live, ...dates, callPrices, ...changes["facility"] }, isOpen: true } };
+    });
+    const [FIRST, SECOND, LAST] = [
+      "Feb 1, 2027 | 130.00% | 1,300.00USD |",
+      "Mar 1, 2027 | 120.00% | 1,200.00USD |",
+      "any later day | 110.00% | 1,100.00USD |",
+    ];
+    check("begin with the price in force", {}, `Least price | ${FIRST} ${SECOND} ${LAST}`);
+    check("leave out a period whose date was run", { facility: { paymentCount: 1 } }, `Least price | ${SECOND}`);
+    check("leave out one that ends at the call date", { facility: { callableAt: inDays(31) } }, `price | ${SECOND}`);
+    check("keep the last price for good", { facility: { paymentCount: 5 } }, `Least price | ${LAST}`);
   });
 
   describe("in a service record", () => {

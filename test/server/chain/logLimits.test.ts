@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { toQuantity } from "ethers";
+import { toQuantity, ZeroAddress } from "ethers";
 
 import { codeOf } from "../../../server/base/failure.ts";
 import { openLogs, type LogRequest, type RpcAnswer, type RpcCall } from "../../../server/chain/logs.ts";
@@ -76,6 +76,37 @@ describe("the limits of the reader of logs", () => {
         "Chain_LogsRefused",
         "Chain_NoHistory",
       ]);
+  });
+
+  describe("of a crowded block, at a node that gives only single receipts", () => {
+    const REFUSED = { error: { code: -32_000, message: "no" } };
+    const receiptOf = (blockHash: string, address = ADDRESS) => ({
+      result: { blockHash, logs: [{ address, topics: [], blockHash }] },
+    });
+    /** Reads block 999, whose transactions have these receipts. */
+    const readWith = (...receipts: RpcAnswer[]) => {
+      const crowded: Fault = ({ method, first }, { result }) => {
+        if (method === "eth_getTransactionReceipt") return receipts[Number(first)]!;
+        if (method === "eth_getBlockByHash") return { result: { transactions: [...receipts.keys()].map(String) } };
+        if (method === "eth_getLogs") return (first as LogRequest).topics === undefined ? REFUSED : NONE;
+        if (method === "eth_getBlockReceipts") return REFUSED;
+        return { result: { ...(result as object), logsBloom: `0x${"ff".repeat(256)}` } };
+      };
+      return read(999, 999, crowded, { address: ADDRESS });
+    };
+
+    it("takes the wanted logs of each", async () => {
+      expect(await readWith(receiptOf("999"), receiptOf("999", ZeroAddress), receiptOf("999"))).to.equal("999 999");
+    });
+
+    it("takes none if one receipt is of another branch", async () => {
+      expect(await readWith(receiptOf("999"), receiptOf("other"))).to.equal("Chain_LogsRefused");
+    });
+
+    it("takes none if one is missing, or if the header names no transaction", async () => {
+      expect(await readWith(receiptOf("999"), { result: null })).to.equal("Chain_LogsRefused");
+      expect(await readWith()).to.equal("Chain_LogsRefused");
+    });
   });
 
   it("asks for a range again if the node lacked its last block", async () => {

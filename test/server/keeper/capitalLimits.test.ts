@@ -3,7 +3,10 @@ import { id, MaxUint256, ZeroHash } from "ethers";
 import { keepVault, marketKeeper } from "../../../server/keeper/capital.ts";
 import { frozenPayee } from "../../../server/keeper/tokens.ts";
 import { PRICE_SCALE } from "../../../server/model/market.ts";
+import type { Hex } from "../../../server/protocol/bytes.ts";
 import { vaultsOf } from "../../../server/protocol/currencies.ts";
+import { emptyMeter, packMeter } from "../../../server/protocol/telemetry/meter.ts";
+import { hashFiling, meterWordsOf } from "../../../server/protocol/telemetry/report.ts";
 import { DEPLOYMENT, LACKING, MARKET, NOW, at, by, casesOf, refused, since } from "../../worlds/scripted.ts";
 import { MARKET_ANSWERS, UNIT_SHARES, USD, loanOf, pricesOf } from "../../worlds/scriptedLoan.ts";
 
@@ -49,6 +52,15 @@ describe("the limits of the keeper's own money", () => {
     );
     const unseen = { "telemetry.lastEpoch": 1n, "telemetry.skipped": false, "telemetry.commitments": id("report") };
     check("buys nothing while its node lacks the newest report", unseen, "waits: LotDark");
+    const reporting = (lotId: bigint, availableGpuSec: bigint) => {
+      const meters = [packMeter(lotId, 700n, { ...emptyMeter(1n), availableGpuSec })];
+      const filing = { reportHash: id("report") as Hex, submittedAt: NOW, meters };
+      const submitted = [{ args: { ...filing, report: { meterWords: meterWordsOf(meters) } } }];
+      return { ...unseen, "telemetry.commitments": hashFiling(filing), "telemetry.Submitted": submitted };
+    };
+    check("buys while a lot was up for half of the newest hour", reporting(1n, 1_800n), BOUGHT);
+    check("buys nothing if it was up for less, although its share is whole", reporting(1n, 1_799n), "waits: LotDark");
+    check("buys nothing if that report lacks the lot", reporting(2n, 3_600n), "waits: LotDark");
     const lessWorking = { "valuation.workingShareBps": 9_999n };
     check("buys nothing while a lot's working share is below 100 %", lessWorking, "waits: LotDark");
     check(

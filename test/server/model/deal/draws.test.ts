@@ -33,6 +33,27 @@ describe("The division of a deal with draws", () => {
     expect(vendorTies!.map(({ amount }) => Number(amount))).to.deep.equal([6e6, 12e6]);
   });
 
+  it("shares the reserve's first amount and its floor, and a fee's cap", () => {
+    const deals = dealsOf({
+      ...principals("9.75m", "6.5m", "3.25m"),
+      fees: [{ name: "Agent", fixed: "9k", cap: "12k" }],
+      reserveMonths: undefined,
+      reserve: { target: "600k", initial: "300k", debt: "3%", floor: "60k" },
+    });
+    expect(deals.map(({ reserve, fees }) => [reserve.initial, reserve.floor, fees[0]!.cap].map(Number))).to.deep.equal([
+      [150_000, 30_000, 6_000],
+      [100_000, 20_000, 4_000],
+      [50_000, 10_000, 2_000],
+    ]);
+  });
+
+  it("shares the balloon and the level payment of a schedule", () => {
+    const schedule = [...Array<number>(35).fill(1), 10];
+    const senior = { principal: "19.5m", coupon: "9.5%", schedule, scheduleBalloon: "3m", levelPayment: "600k" };
+    const { scheduleBalloon, levelPayment } = dealsOf({ classes: [senior] })[0]!.classes[0]!;
+    expect([scheduleBalloon, levelPayment].map(Number)).to.deep.equal([1_000_000, 200_000]);
+  });
+
   it("loses nothing of a tranche or of a draw by rounding", () => {
     const classes = ["10,000,001", "5,000,000.50", "1,000,003"].map((principal) => ({ principal, coupon: "9%" }));
     const parts = dealsOf({ classes, ...principals("7,000,001", "5,000,003.25", "4,000,000.25") }).map((deal) =>
@@ -49,6 +70,19 @@ describe("The division of a deal with draws", () => {
     const deals = dealsOf({ "draws/deliveries/1/on": "2027-03-02", "lots/2/lease/months": 42 }, COMMON_END);
     expect(deals.map(({ classes }) => classes[0]!.months)).to.deep.equal([42, 41, 32]);
     expect(deals.map(({ leases }) => leases[0]!.months)).to.deep.equal([42, 41, 42]);
+  });
+
+  it("shortens a tranche's own term and the anticipated repayment too", () => {
+    for (const key of ["termMonths", "months"]) {
+      const last = dealsOf({ [`classes/0/${key}`]: 40, anticipatedRepaymentMonth: 30 }, COMMON_END)[2]!;
+      expect([last.classes[0]!.months, last.anticipatedRepaymentMonth], key).to.deep.equal([30, 20]);
+    }
+  });
+
+  it("makes a late delivery's lots older by the delay", () => {
+    const drawn = parseDrawnDeal("deal", changed(OWN_TERMS, { "lots/1/ageMonths": 5 }));
+    const { startOn, lots } = parseDeal("draw", splitDelivery(drawn, 1, 2)).content;
+    expect([startOn, lots[0]!.ageMonths]).to.deep.equal(["2027-08-01", 7]);
   });
 
   it("keeps the names and the power that a lot has only among the other lots", () => {
