@@ -3,6 +3,8 @@ import type { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 
 import { expect } from "chai";
 
@@ -24,6 +26,14 @@ const [GREEDY, HONEST] = ["127.0.1.1", "127.0.1.2"];
 const EVIDENCE = "/v1/nodes/1/evidence";
 const FILE = `/v1/files/readings/${ZERO_BYTES32}`;
 const SIGNED = { text: "a".repeat(MAX_EVIDENCE_CHARS), signature: `0x${"1".repeat(128)}` };
+
+/** The memory in use, without garbage. The second collection waits until the first has freed its buffers. */
+function countBytes(): number {
+  setFlagsFromString("--expose-gc");
+  runInNewContext("gc(); gc()");
+  const { heapUsed, arrayBuffers } = process.memoryUsage();
+  return heapUsed + arrayBuffers;
+}
 
 describe("answers that an address does not read", function () {
   this.timeout(120_000);
@@ -71,7 +81,6 @@ describe("answers that an address does not read", function () {
 
   it("take little memory if they are a host's evidence, which an auditor still gets", async () => {
     await start();
-    const countBytes = () => process.memoryUsage().heapUsed + process.memoryUsage().arrayBuffers;
     const beforeBytes = countBytes();
     expect(countOf(await stall(60, EVIDENCE), 200)).to.equal(60);
     expect((countBytes() - beforeBytes) / MIB, "MiB for 240 MiB of answers").to.be.below(120);
