@@ -269,7 +269,7 @@ describe("a figure that is shown in several places", function () {
     for (const path of ["/", ...tabs, "/portfolio", "/vault", "/markets", "/audit/reserves"]) {
       await open(path);
       await page.getByText(/€\d/).first().waitFor({ state: "attached" });
-      if (path === "/portfolio") await page.getByText("Yield and loss are on your investments").waitFor();
+      if (path === "/portfolio") await page.getByText("The yield is on your investments").waitFor();
       const symbols = (await page.innerText("main")).match(/.{0,30}(\d[KM]? ?|\()tUSD/g) ?? [];
       const shortened = (await page.locator("table").allInnerTexts()).join().match(/€[\d.]+[KM]/g) ?? [];
       faults.push(...[...symbols, ...shortened].map((text) => `${path}: ${text}`));
