@@ -79,6 +79,16 @@ describe("portal: an approval and its call, behind a late node", () => {
     expect(await outcomeOf({ label: "", run: async () => payment(await allowance()) })).to.equal(7);
   });
 
+  it("pays although the node at first has no newest block", async () => {
+    let missedCount = 0;
+    const { payment, outcomeOf } = await opened(
+      () => false,
+      (ask) => (call) =>
+        call.method === "eth_getBlockByNumber" && missedCount++ < 2 ? Promise.resolve(null) : ask(call),
+    );
+    expect(await outcomeOf(payment(7n))).to.equal(7);
+  });
+
   it("still gives the contract's own refusal", async () => {
     const { payment, outcomeOf } = await opened(() => false);
     expect(await outcomeOf(payment(8n))).to.equal("ERC20InsufficientAllowance");
