@@ -255,14 +255,14 @@ describe("a deal with skipped hours, curtailment, a new lot, a loan and a deposi
       lending: numberIn(lending, largest),
       portfolio: numberIn(await position.innerText(), /−([\d.]+)%/),
     });
-    const atPar = numberIn(await position.innerText(), /%\s+−([\d,]+)/);
+    const atPar = numberIn(await position.innerText(), /−[\d.]+%\s+−([\d,]+)/);
     await page.route(/\/v1\/.*portfolio(\?|$)/, async (route) => {
       const real = (await (await route.fetch()).json()) as { positions: { valueAssets: string }[] };
       const positions = real.positions.map((one) => ({ ...one, valueAssets: String(BigInt(one.valueAssets) / 2n) }));
       await route.fulfill({ json: { ...real, positions } });
     });
     await shown("/portfolio", /at stake/);
-    const belowPar = numberIn(await position.innerText(), /%\s+−([\d,]+)/);
+    const belowPar = numberIn(await position.innerText(), /−[\d.]+%\s+−([\d,]+)/);
     await page.unrouteAll({ behavior: "ignoreErrors" });
     for (const lost of [atPar, belowPar]) expect(lost).to.be.closeTo(numberIn(collateral, /You lose\s+([\d,]+)/), 1);
     const supplying = await run(holder, "invest supply --class RB1A --amount 1 --dry-run");
