@@ -9,6 +9,7 @@ import type { JsonRpcProvider } from "ethers";
 import { connectChain } from "../../server/chain/provider.ts";
 import { startChain, type LocalChain, type LocalChainOptions } from "../../world/chain.ts";
 import { builtOnce } from "./once.ts";
+import { revertWhenSettled } from "./reverting.ts";
 
 // A world takes a hundred transactions or more. They are sent once in a run, and each test's chain starts from the
 // result. That chain has all blocks and events, but the state of the last block only, like a node that prunes.
@@ -73,6 +74,7 @@ async function start({ genesisAt, isStrict, chainId }: Rules, stateFile?: string
     stateFile,
   });
   const provider = await connectChain(chain.url, chain.chainId);
+  revertWhenSettled(provider);
   const stop = async () => {
     provider.destroy();
     await chain.stop();
