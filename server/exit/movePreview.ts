@@ -1,9 +1,10 @@
 import { testPlaceAndReports } from "../actions/operator/firstTests.ts";
 import { namedUnitOf } from "../actions/operator/amounts.ts";
 import { lotsOf } from "../actions/pledged.ts";
-import { readCallPrice } from "../model/call/priceNow.ts";
+import { readSeniorAssets } from "../model/call/priceNow.ts";
 import { projectSuccessor, readClosingCash, type Move } from "../model/financing/successor.ts";
 import { isOlder } from "../older/marks.ts";
+import { minus, sum } from "../protocol/bigints.ts";
 import { countryText } from "../protocol/bytes.ts";
 import { ltvBpsOf } from "../protocol/cover.ts";
 import { ownershipOf } from "../protocol/financing/ownershipOf.ts";
@@ -17,7 +18,13 @@ import { timeOf, type Holder } from "./steps.ts";
 const BREACH = "Warning: the successor would break a covenant.";
 
 /** Says who gets the old facility's cash, and which covenants the successor would break. */
-export async function previewMove(holder: Holder, from: string, to: string, drawAssets?: bigint): Promise<string[]> {
+export async function previewMove(
+  holder: Holder,
+  from: string,
+  to: string,
+  priceAssets: bigint,
+  drawAssets?: bigint,
+): Promise<string[]> {
   const [movedIds, ownIds] = await Promise.all([lotsOf(holder, from), lotsOf(holder, to)]);
   const move = { from, to, movedIds, ownIds, drawAssets };
   const warn = (subject: string, test: typeof testRatios) =>
@@ -28,7 +35,7 @@ export async function previewMove(holder: Holder, from: string, to: string, draw
   const isChecked = !(await isOlder("facility", holder.contracts.facility(to)));
   return [
     await describeCash(holder, from),
-    ...(await describeSurplus(holder, from, movedIds)),
+    ...(await describeSurplus(holder, from, priceAssets)),
     ...(isChecked ? await warn("countries and reporting", testLots) : []),
     ...(isChecked ? await warn("loan to value and debt service cover", testRatios) : []),
   ];
@@ -48,10 +55,9 @@ export async function describeCash(holder: Holder, address: string): Promise<str
 }
 
 /** Says what the price pays the equity beyond the debt; nothing if that is nil. */
-async function describeSurplus(holder: Holder, address: string, lotIds: readonly bigint[]): Promise<string[]> {
+async function describeSurplus(holder: Holder, address: string, priceAssets: bigint): Promise<string[]> {
   try {
-    const { classAssets } = await readCallPrice(holder.contracts, address, [...lotIds], await timeOf(holder));
-    const assets = classAssets.at(-1)!;
+    const assets = minus(priceAssets, sum(await readSeniorAssets(holder.contracts, address)));
     return assets === 0n ? [] : [`Its equity also gets ${holder.amount(assets, address)} of the price.`];
   } catch {
     return ["Its equity also gets any part of the price above the debt. The amount could not be read."];

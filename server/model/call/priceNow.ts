@@ -13,14 +13,8 @@ import { computeTableAssets } from "./table.ts";
 /** The price of a call, each class's part of it, and which of its floors binds. Refuses inputs too old for an appraisal. */
 export async function readCallPrice(contracts: Contracts, address: string, lotIds: bigint[], nowAt: bigint) {
   const facility = contracts.facility(address);
-  const residualIndex = Number(await facility.classCount()) - 1;
-  const seniorAssets = await Promise.all(
-    Array.from(
-      { length: residualIndex },
-      async (_, index) => (await facility.owedAssets(index)) + (await facility.callPremiumAssets(index)),
-    ),
-  );
-  const { token, outstandingAssets, terms } = await facility.classAt(residualIndex);
+  const seniorAssets = await readSeniorAssets(contracts, address);
+  const { token, outstandingAssets, terms } = await facility.classAt(seniorAssets.length);
   const principalAssets = (await facility.paysSurplus())
     ? minus(outstandingAssets, await facility.capitalAssets())
     : 0n;
@@ -44,6 +38,17 @@ export async function readCallPrice(contracts: Contracts, address: string, lotId
     priceAssets === claimAssets ? "Claims" : priceAssets === worthAssets ? "Appraisal" : "Table";
   const classAssets = [...seniorAssets, priceAssets - sum(seniorAssets)];
   return { priceAssets, classAssets, binding, tableAssets, needsAppraisal };
+}
+
+/** What a call pays each senior class. */
+export async function readSeniorAssets(contracts: Contracts, address: string): Promise<bigint[]> {
+  const facility = contracts.facility(address);
+  return await Promise.all(
+    Array.from(
+      { length: Number(await facility.classCount()) - 1 },
+      async (_, index) => (await facility.owedAssets(index)) + (await facility.callPremiumAssets(index)),
+    ),
+  );
 }
 
 /** What a facility has drawn on these lots. */

@@ -15,6 +15,7 @@ const PURCHASE = { ...LOAN, ownership: "purchase" };
 
 const figureIn = (text: string, pattern: RegExp) => Number(pattern.exec(text)![1]!.replaceAll(",", ""));
 const cashIn = (text: string) => figureIn(text, /pays ([\d,.]+) of its cash/);
+const surplusIn = (text: string) => figureIn(text, /also gets ([\d,.]+) of the price/);
 const breachesIn = (text: string) => [...new Set([...text.matchAll(BREACH)].map(([, one]) => one!))];
 
 for (const isOlder of [false, true])
@@ -38,6 +39,14 @@ for (const isOlder of [false, true])
       let assets = interestAssets + premiumAssets + principalAssets - redeemed!.args.priceAssets;
       for (const { address } of holders) assets += await tokens[1]!.claimableAssets(address);
       return Number(assets) / Number(w.unit);
+    }
+
+    /** What the price had left after the tranche, in tokens. */
+    async function readPaidSurplus({ facility }: Made) {
+      const [redeemed] = await facility.queryFilter(facility.filters.Redeemed());
+      const [senior] = await facility.queryFilter(facility.filters.ClassRedeemed());
+      const { interestAssets, premiumAssets, principalAssets } = senior!.args;
+      return Number(redeemed!.args.priceAssets - interestAssets - premiumAssets - principalAssets) / Number(w.unit);
     }
 
     async function moveTo(old: Made, file: object) {
@@ -124,13 +133,25 @@ for (const isOlder of [false, true])
       expect(text).to.not.contain("of the price");
       await w.months(lotIds, 6, 10);
       const second = await moveTo(next, await successorOf(10, 5_600_000));
-      const [redeemed] = await next.facility.queryFilter(next.facility.filters.Redeemed());
-      const [senior] = await next.facility.queryFilter(next.facility.filters.ClassRedeemed());
-      const { interestAssets, premiumAssets, principalAssets } = senior!.args;
-      const paid =
-        Number(redeemed!.args.priceAssets - interestAssets - premiumAssets - principalAssets) / Number(w.unit);
+      const paid = await readPaidSurplus(next);
       expect(Math.round(paid)).to.be.above(100_000);
-      expect(figureIn(second.text, /also gets ([\d,.]+) of the price/)).to.be.closeTo(paid, 0.01);
+      expect(surplusIn(second.text)).to.be.closeTo(paid, 0.01);
+    });
+
+    it("takes that part from the stored appraisal, as the contract does", async () => {
+      // This lot's book value is above its lease's, and falls with each hour.
+      const file = { ...LOAN, lots: [{ ...LOT, cost: "30,000,000" }] };
+      const ids = await w.addLots(file);
+      const old = await breach(file, 3, ids);
+      await old.tokens[1]!.connect(w.operator).transfer(w.bob, 1n);
+      await w.valuation.appraise(old.address, ids);
+      await w.time.increase(DAY / 2);
+      const successor = await successorOf(3, 5_858_000, { ownership: "purchase" });
+      const next = await w.raise({ ...successor, lots: [{ ...successor.lots[0], cost: "30,000,000" }] }, ids);
+      const { text } = await move(old, next);
+      const paid = await readPaidSurplus(old);
+      expect(Math.round(paid)).to.be.above(100_000);
+      expect(Math.round(surplusIn(text))).to.be.closeTo(Math.round(paid), 1); // interest runs until the move
     });
 
     describe("warns", () => {
