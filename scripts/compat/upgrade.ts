@@ -1,5 +1,5 @@
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { copyFileSync, existsSync, rmSync, writeFileSync } from "node:fs";
+import { join, relative } from "node:path";
 
 import { parseUnits } from "ethers";
 
@@ -23,6 +23,7 @@ import { startJob } from "../../world/job.ts";
 import { readOptions } from "../../world/options.ts";
 import { answersAt, descriptionAt, differences, misfits, operationAt, post, signIn } from "./answers.ts";
 import { startChild } from "./child.ts";
+import { dataFolder } from "./older.ts";
 import { rowCounts } from "./rows.ts";
 import { breaks, routeParts } from "./surface.ts";
 
@@ -81,6 +82,8 @@ export async function compareAtRest(upgrade: Upgrade): Promise<OlderClient> {
   const { description, paths } = await clientOf(olderUrl, cookie, deployment);
   const before = await answersAt(olderUrl, paths, cookie);
   await olderApi.stop();
+  if (existsSync(join(older, "server/cli/backup")))
+    report("its backup is restored whole", await restoreFaults(upgrade, chain.url).catch(faultOf));
   const rowsBefore = await rowCounts(data);
 
   const api = rackbond(ROOT, "api");
@@ -103,6 +106,25 @@ export async function compareAtRest(upgrade: Upgrade): Promise<OlderClient> {
   );
   report("the stored events are the chain's", await faultsOf(rackbond(ROOT, "api rebuild --dry-run")));
   return { description, paths };
+}
+
+/** The older version saves a backup, and today's restores it into an empty folder. */
+async function restoreFaults(upgrade: Upgrade, rpcUrl: string): Promise<string[]> {
+  const { older, data, closing } = upgrade;
+  const empty = dataFolder();
+  closing.add(() => rmSync(empty, { recursive: true, force: true }));
+  copyFileSync(join(data, "deployment.json"), join(empty, "deployment.json"));
+  const countsOf = async (build: string, folder: string, verb: string) => {
+    const rackbond = commandsOn({ ...upgrade, data: folder }, rpcUrl);
+    const printed = await rackbond(build, `backup ${verb} ${relative(folder, join(empty, "backup"))} --json`).output();
+    return JSON.parse(printed) as Record<string, number | undefined>;
+  };
+  const saved = await countsOf(older, data, "save");
+  const restored = await countsOf(ROOT, empty, "restore");
+  // Backups before 0.9.0 have no events.
+  return ["rowCount", "fileCount", "eventCount"]
+    .filter((name) => name in saved && (saved[name] === 0 || restored[name] !== saved[name]))
+    .map((name) => `${name}: ${saved[name]} saved, ${restored[name]} restored`);
 }
 
 /** Lets today's main job go on with the data, and then both versions' clients use it. */
