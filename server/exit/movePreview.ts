@@ -54,11 +54,13 @@ export async function describeCash(holder: Holder, address: string): Promise<str
   }
 }
 
-/** Says what the price pays the equity beyond the debt; nothing if that is nil. */
+/** Says what the price pays the equity beyond the debt and the fees that the cash does not cover; nothing if that is nil. */
 async function describeSurplus(holder: Holder, address: string, priceAssets: bigint): Promise<string[]> {
   try {
-    const assets = minus(priceAssets, sum(await readSeniorAssets(holder.contracts, address)));
-    return assets === 0n ? [] : [`Its equity also gets ${holder.amount(assets, address)} of the price.`];
+    const { uncoveredFeeAssets } = await readClosingCash(holder.contracts, address);
+    const assets = minus(priceAssets, sum(await readSeniorAssets(holder.contracts, address)) + uncoveredFeeAssets);
+    if (assets === 0n) return [];
+    return [`Its equity also gets ${holder.amount(assets, address)} of the price. A new appraisal can change that.`];
   } catch {
     return ["Its equity also gets any part of the price above the debt. The amount could not be read."];
   }

@@ -44,8 +44,9 @@ export async function readClosingCash({ facility: at, leases }: Contracts, addre
   const rentAssets = ownership === null ? 0n : collectedAssets - principalAssets + waiting.rentAssets;
   const feeAssets = sum([...fees].map(({ dueAssets, terms }) => dueAssets + (rentAssets * terms.collectionsBps) / BPS));
   const otherAssets = collectedAssets + waitingAssets;
-  const equityAssets = minus(reserveAssets + trappedAssets + otherAssets, feeAssets);
-  return { reserveAssets, trappedAssets, otherAssets, feeAssets, equityAssets };
+  const cashAssets = reserveAssets + trappedAssets + otherAssets;
+  const [equityAssets, uncoveredFeeAssets] = [minus(cashAssets, feeAssets), minus(feeAssets, cashAssets)];
+  return { reserveAssets, trappedAssets, otherAssets, feeAssets, equityAssets, uncoveredFeeAssets };
 }
 
 /** The successor just after the move, and the cover of its first test if all fixed rent is paid on time. */

@@ -154,6 +154,21 @@ for (const isOlder of [false, true])
       expect(Math.round(surplusIn(text))).to.be.closeTo(Math.round(paid), 1); // interest runs until the move
     });
 
+    it("takes from that part the fees that the cash does not cover", async () => {
+      const fees = [{ name: "Servicer", fixed: "700,000", cap: "1,000" }];
+      const file = { ...LOAN, fees, reserveMonths: 0, lots: [{ ...LOT, cost: "30,000,000" }] };
+      const ids = await w.addLots(file);
+      const old = await breach(file, 3, ids);
+      await old.tokens[1]!.connect(w.operator).transfer(w.bob, 1n);
+      const successor = await successorOf(3, 5_858_000, { ownership: "purchase" });
+      const next = await w.raise({ ...successor, lots: [{ ...successor.lots[0], cost: "30,000,000" }] }, ids);
+      const { text } = await move(old, next);
+      const paid = (await readPaidSurplus(old)) + (await readPaidCash(old, [w.operator, w.bob]));
+      expect(Math.round((await readPaidSurplus(old)) - paid)).to.be.above(100_000);
+      expect(cashIn(text)).to.equal(0);
+      expect(Math.round(surplusIn(text))).to.be.closeTo(Math.round(paid), 1);
+    });
+
     describe("warns", () => {
       it("of a country that the successor forbids, before anybody subscribes", async () => {
         const old = await breach(LOAN, 6);
