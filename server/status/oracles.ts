@@ -40,6 +40,7 @@ export interface Fault {
 
 type Answering = Asked & { readonly status: OracleStatus };
 
+const APPOINT = "`rackbond deploy oracles` and `rackbond govern send`";
 const NEW_CARD = "`rackbond oracle init`, and sends the new card to the platform";
 const UNCHECKED = "It could stop unnoticed";
 const NO_READINGS = "Agents cannot give it their readings, so it depends on its peers for them";
@@ -85,8 +86,10 @@ export async function askOracle(
     if (!isOfDeployment(deployment, status)) return otherDeployment;
     if (!isSameAddress(status.reportAddress, signer)) {
       const other = elsewhere(`the oracle ${status.reportAddress}`);
+      if (status.isSigner) return other;
+      const remedy = `If that is its new key, the platform appoints it with ${APPOINT}. Otherwise its firm corrects the URL with ${NEW_CARD}`;
       // A successor that waits for its appointment answers the peers' probes, so they seem to reach the old key.
-      return status.isSigner ? other : { ...other, finding: { ...other.finding, stopsVote: true } };
+      return { ...other, finding: { ...other.finding, remedy, stopsVote: true } };
     }
     // The oracle read its clock at some time during the request.
     const nowAt = Number(status.nowAt);

@@ -70,6 +70,14 @@ describe("rackbond deploy status", () => {
     expectLines(starting("ok Oracles"), /3 of 4 run/);
   });
 
+  it("names the appointment as a remedy only if a card leads to a key that does not sign", async () => {
+    const { changed } = network.firms[1]!;
+    Object.assign(changed, { reportAddress: new Wallet(id("new")).address, isSigner: false });
+    expectLines((await check()).failed, /Firm B leads to .* new key, .*`rackbond deploy oracles`.* corrects the URL/);
+    changed.isSigner = true;
+    expectLines((await check()).failed, /Firm B leads to the oracle \w+\. Its firm corrects the URL/);
+  });
+
   describe("without a quorum", () => {
     type Firm = CheckedNetwork["firms"][number];
     const FAULTS: Record<string, (firm: Firm) => unknown> = {
