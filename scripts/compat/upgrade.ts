@@ -83,7 +83,10 @@ export async function compareAtRest(upgrade: Upgrade): Promise<OlderClient> {
   const before = await answersAt(olderUrl, paths, cookie);
   await olderApi.stop();
   if (existsSync(join(older, "server/cli/backup")))
-    report("its backup is restored whole", await restoreFaults(upgrade, chain.url).catch(faultOf));
+    report(
+      "its backup is restored with as many rows, files and events",
+      await restoreFaults(upgrade, chain.url).catch(faultOf),
+    );
   const rowsBefore = await rowCounts(data);
 
   const api = rackbond(ROOT, "api");
