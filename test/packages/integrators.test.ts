@@ -193,7 +193,10 @@ describe("the page for integrators, followed on the demo", function () {
     // It is ready before it has the newest blocks, which hold the two claims of this test.
     const { tokens, payments, claims } = await until(
       async () => {
-        const answer = await fetch(`http://127.0.0.1:${PORT}/graphql`, { method: "POST", headers, body });
+        // A busy indexer can reset a kept connection.
+        const url = `http://127.0.0.1:${PORT}/graphql`;
+        const answer = await fetch(url, { method: "POST", headers, body }).catch(() => undefined);
+        if (answer === undefined) return false;
         const { data } = (await answer.json()) as { data: Indexed };
         return data.claims.items.length >= claimCount && data;
       },
