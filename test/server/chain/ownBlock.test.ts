@@ -81,6 +81,21 @@ describe("a sender behind an address with a late node", () => {
       }
     });
 
+    const HEADS = {
+      number: () => provider.getBlockNumber(),
+      header: async () => (await provider.getBlock("latest"))!.number,
+    };
+    for (const [kind, readHead] of Object.entries(HEADS))
+      it(`a block that was named before a late node gave an older ${kind} as the newest`, async () => {
+        const head = await readHead();
+        beLate(2);
+        expect(await readHead()).to.equal(head - 1);
+        expect((await provider.getBlock(head))?.number).to.equal(head);
+        const callCount = node.calls.length;
+        expect(await provider.getBlock(head + 1)).to.equal(null);
+        expect(node.calls.length, "a block that nobody has named is asked for once").to.equal(callCount + 1);
+      });
+
     it("for longer than a service does, if it is a command", async () => {
       const command = await connectChain(node.url, chain.chainId, { outageMs: 30_000 });
       closing.add(() => command.destroy());
