@@ -96,6 +96,25 @@ describe("a sender behind an address with a late node", () => {
         expect(node.calls.length, "a block that nobody has named is asked for once").to.equal(callCount + 1);
       });
 
+    it("such a block with its transactions, if they were asked for", async () => {
+      const params = [toQuantity(await provider.getBlockNumber()), true];
+      lackBlock(1);
+      await provider.send("eth_getBlockByNumber", params);
+      expect(node.calls.slice(-2).map((call) => call.params)).to.deep.equal([params, params]);
+    });
+
+    it("a missing block only once, a minute after a false head", async () => {
+      node.rules.answer = () => ({ result: "0xffff" });
+      await provider.getBlockNumber();
+      node.rules.answer = () => undefined;
+      const { now } = Date;
+      closing.add(() => void (Date.now = now));
+      Date.now = () => now() + 61_000;
+      const head = await provider.getBlockNumber();
+      const callCount = node.calls.length;
+      expect([await provider.getBlock(head + 1), node.calls.length]).to.deep.equal([null, callCount + 1]);
+    });
+
     it("for longer than a service does, if it is a command", async () => {
       const command = await connectChain(node.url, chain.chainId, { outageMs: 30_000 });
       closing.add(() => command.destroy());
