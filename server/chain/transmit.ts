@@ -266,6 +266,10 @@ export function startTransmitter(
     await outbox.markCancelled(db, id, refusal.message);
   };
 
+  /** While anvil mines a block, it counts the nonce before it has a receipt. Only its pool then shows whose it is. */
+  const isBeingMined = async (hashes: readonly string[]): Promise<boolean> =>
+    options.blockMs === 0 && (await Promise.all(hashes.map((hash) => provider.getTransaction(hash)))).some(Boolean);
+
   /** Handles a call that was sent. It is `early` if the node counts its nonce, but no sealed block has used that. */
   const follow = async (item: OutboxRow, headNumber: number, nextNonce: bigint): Promise<"early" | undefined> => {
     const versions = await outbox.versionsOf(db, item.id);
@@ -278,6 +282,7 @@ export function startTransmitter(
     if (nonce >= nextNonce) seenSince.delete(`nonce ${nonce}`);
     if (receipt === undefined && nonce < nextNonce) {
       if (isAnnounced || !(await isNonceMined(provider, sender, nonce, headNumber))) return "early";
+      if (await isBeingMined(hashes)) return "early";
       // Another transaction used the nonce, permanently once its block is final. The receipts are asked for after the
       // nonce, so that a version that was mined in between is seen.
       const isTaken = await wasSettled(`nonce ${nonce}`, headNumber, (block) =>

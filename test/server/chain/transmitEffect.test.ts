@@ -135,6 +135,28 @@ describe("transmitter's effect", function () {
       expect(await minted()).to.equal(0n);
     });
 
+    it("a call is not sent again while anvil counts its nonce, but has not finished its block", async () => {
+      await rpc("evm_setAutomine", false);
+      const count = (await wallet().getNonce()) + 1;
+      let isMining = false;
+      const provider = new Proxy(bench.stage().provider, {
+        get(target, name) {
+          if (name === "getTransactionCount" && isMining) return () => Promise.resolve(count);
+          const member: unknown = Reflect.get(target, name, target);
+          return typeof member === "function" ? (...all: unknown[]): unknown => member.apply(target, all) : member;
+        },
+      });
+      const transmitter = start({}, { provider });
+      await queue(mint("k", 7n));
+      await transmitter.pass();
+      isMining = true;
+      await transmitter.pass();
+      isMining = false;
+      await rpc("evm_mine");
+      await transmitter.pass();
+      expect([await minted(), (await item("k")).status]).to.deep.equal([7n, "done"]);
+    });
+
     it("killed before or after any step, the next run brings each call once", async () => {
       let isWhole = false;
       let at = 0;
