@@ -40,7 +40,7 @@ contract AuditStatements is EIP712 {
 
     struct Statement {
         address auditor;
-        address subject; // the audited contract: a facility, the vault, the telemetry
+        address subject; // the audited contract: a facility, the markets, the telemetry
         uint64 fromEpoch; // the first hour that was audited
         uint64 toEpoch; // the last one
         bytes32 headHash; // of the report of the last hour

@@ -11,7 +11,7 @@ import {IGate} from "./IGate.sol";
 ///
 /// | the account …                                              | may receive | may send | is verified |
 /// | ---------------------------------------------------------- | ----------- | -------- | ----------- |
-/// | is a contract listed as a holder (a market, a vault)       | yes         | yes      | no          |
+/// | is a contract listed as a holder (such as the markets)     | yes         | yes      | no          |
 /// | is frozen                                                  | no          | no       | no          |
 /// | has a valid credential                                     | yes         | yes      | yes         |
 /// | has none, or one that expired or was revoked               | no          | yes      | no          |

@@ -4,7 +4,6 @@ pragma solidity 0.8.37;
 import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {Settlement} from "../settlement.sol";
-import {LotId} from "../units.sol";
 import {Book, DAY_HOUR_COUNT, Series} from "./ComputeBook.sol";
 import {Bid, Forward, IComputeMarket} from "./IComputeMarket.sol";
 import {Prices} from "./Prices.sol";
@@ -63,27 +62,6 @@ library CallAuction {
             _close(book, seriesId, one, wonCount);
         }
         Prices.refresh(book, series, seriesId);
-    }
-
-    /// @notice See `ComputeMarket.countForward`. The price counts up to last week's index.
-    function countForward(Book storage book, uint256 seriesId) external returns (uint256 assets) {
-        Series storage series = book.known(seriesId);
-        uint256 priceAssets = Math.min(
-            series.forwardAssets,
-            book.weekIndexAssets(series.terms.modelId, block.timestamp)
-        );
-        assets = book.forwardIncome.hourAssets(series.terms.lotId, series.bids, priceAssets);
-        series.firmHourAssets = uint128(assets);
-        emit IComputeMarket.ForwardCounted(seriesId, assets);
-    }
-
-    /// @notice See `ComputeMarket.firmAssets`.
-    function firmAssets(Book storage book, LotId lotId) external view returns (uint256 assets) {
-        uint160[] storage keys = book.lots[lotId].seriesKeys;
-        for (uint256 i; i < keys.length; ++i) {
-            Series storage series = book.series[keys[i]];
-            assets += uint256(series.endIndex - series.settled.hourIndex) * series.firmHourAssets;
-        }
     }
 
     /// @dev It does not ask whether the series may sell: the seller could then cancel after it has seen the bids.

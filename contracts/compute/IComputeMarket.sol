@@ -97,8 +97,6 @@ struct SeriesStatus {
     uint256 gpuHourWh; // at the wall, for the floor
     uint256 forwardGpuCount; // sold by the auction …
     uint256 forwardAssets; // … at this price
-    uint256 firmHourAssets; // the part of an hour's forward income that counts as contracted
-    uint256 doubtedAt; // 0, except in older markets
     bool isAuctionOpen;
     bool isBacked;
 }
@@ -128,7 +126,6 @@ struct SaleStatus {
     bool isPaused;
     bool isRecordedOpen; // the posted price takes steps
     bool isOpen;
-    uint256 feeAssets; // 0, except in older markets, where the fees of stops wait for the next settled day
 }
 
 /// GPUs for some hours of a series, at the spot price.
@@ -240,12 +237,6 @@ struct Refund {
     uint256 penaltyAssets; // from the bond
 }
 
-/// @title Decides how much of an auction's sales counts as contracted income.
-interface IForwardIncome {
-    /// @notice The counted income of one hour, out of the winning bids at a price.
-    function hourAssets(LotId lotId, Bid[] calldata bids, uint256 priceAssets) external view returns (uint256);
-}
-
 /// @title The events and errors of the compute market. Its events are enough to rebuild all its money.
 interface IComputeMarket {
     event SeriesIssued(uint256 indexed seriesId, LotId indexed lotId, SeriesTerms terms, uint256 issuedUnits);
@@ -261,8 +252,6 @@ interface IComputeMarket {
     event BondPosted(uint256 indexed seriesId, uint256 assets);
     event BondWithdrawn(uint256 indexed seriesId, address to, uint256 assets);
     event MaintenanceAnnounced(uint256 indexed seriesId, uint256 fromAt, uint256 untilAt, MaintenanceReason reason);
-    /// Only older markets emit this. `doubtedAt` is 0 if the doubt is over.
-    event Doubted(uint256 indexed seriesId, uint256 doubtedAt);
     event SeriesEnded(
         uint256 indexed seriesId,
         uint256 endAt,
@@ -298,7 +287,6 @@ interface IComputeMarket {
         uint256 returnedAssets
     );
     event AuctionCleared(uint256 indexed seriesId, uint256 gpuCount, uint256 priceAssets);
-    event ForwardCounted(uint256 indexed seriesId, uint256 firmHourAssets);
     event RightSplit(uint256 indexed rightId, address indexed holder, uint256 gpuCount, uint256 splitAt);
     event RightListed(uint256 indexed listingId, uint256 indexed seriesId, Listing listing);
     event RightDelisted(uint256 indexed listingId);
@@ -389,8 +377,6 @@ interface IComputeMarket {
     error Compute_TooLate(uint256 latestAt);
     error Compute_NoticeTooShort(uint256 endAt, uint256 earliestAt);
     error Compute_NoMaintenanceLeft(uint256 seriesId, uint256 maintenanceCount);
-    /// Only older markets revert with this: their forward sales count in the value of a pledged lot.
-    error Compute_Firm(uint256 seriesId);
     error Compute_NoDoubt(uint256 seriesId);
     error Compute_BadOrder(uint256 hourCount, uint256 maxHourCount, uint256 expiresAt);
     error Compute_OrderNotOpen(uint256 orderId);

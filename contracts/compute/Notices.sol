@@ -6,7 +6,7 @@ import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {Settlement} from "../settlement.sol";
 import {EPOCH_SEC, LotId, WAD} from "../units.sol";
 import {Book, ComputeBook, EXACT_SCALE, LotHours, Series} from "./ComputeBook.sol";
-import {DayResult, IComputeMarket, MaintenanceReason, Service, Shortfall, Supply} from "./IComputeMarket.sol";
+import {IComputeMarket, MaintenanceReason, Service, Shortfall, Supply} from "./IComputeMarket.sol";
 import {Income} from "./Income.sol";
 import {keyOf} from "./rights.sol";
 import {Cursor, Sales, Timeline} from "./Timeline.sol";
@@ -31,14 +31,6 @@ library Notices {
     uint256 private constant MAINTENANCE_NOTICE_SEC = 1 days;
     // A fault that can be cured voids a window only from this long before it, or from its notice if that is longer.
     uint256 private constant NEAR_SEC = 7 days;
-
-    // Only older markets use these here. They stay because the library's ABI is shipped.
-    event DaySettled(uint256 indexed seriesId, uint256 dayAt, DayResult result, uint256 gpuHourWh);
-    event Doubted(uint256 indexed seriesId, uint256 doubtedAt);
-    event Repriced(uint256 indexed seriesId, uint256 hourAt, uint256 postedAssets);
-    event SaleRecorded(uint256 indexed seriesId, bool isOpen);
-    error Compute_TooLittleGas(uint256 neededGasUnits);
-    error Compute_Firm(uint256 seriesId);
 
     /// @notice See `ComputeMarket.announce`.
     function announce(

@@ -20,9 +20,6 @@ library Spot {
     // Hours that the oracles do not report are free, so spot sales stop after so long without a report.
     uint256 private constant UNREPORTED_SEC = 3 days;
 
-    // No purchase reverts with it. It stays because the library's ABI is shipped, and older markets do.
-    error Compute_BondShort(uint256 seriesId, uint256 bondAssets, uint256 neededAssets);
-
     /// @notice See `ComputeMarket.buy`.
     function buy(Book storage book, Purchase memory purchase) external returns (uint256 rightId) {
         uint256 assets;

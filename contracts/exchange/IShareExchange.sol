@@ -17,7 +17,7 @@ struct Order {
     bytes32 salt; // tells orders apart that are otherwise equal
 }
 
-/// @title The functions of the exchange that a vault and the leverage helper call.
+/// @title The functions of the exchange that the leverage helper calls.
 interface IShareExchange {
     /// @notice Fills `fillShares` of an order, with the caller as taker. For a sell order, the caller pays at most
     /// `limitAssets` in all, and `receiver` gets the shares. For a buy order, the caller gives the shares, and

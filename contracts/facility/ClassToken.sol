@@ -63,8 +63,8 @@ import {IPostedShares} from "./IPostedShares.sol";
 /// a new holder from one that gives up its seat by sending all of its shares. Only a forced transfer exceeds the limit.
 /// Recovery. A lost wallet's shares, unclaimed income, frozen amount and seat move together to a verified wallet. The
 /// lost wallet can neither receive nor send in this class until it is readmitted. `successorOf` returns the wallet that
-/// owns what the lost one has in markets and vaults.
-/// Listed contracts (markets, vaults) hold shares for many accounts. So their shares can be neither frozen nor
+/// owns what the lost one has in markets.
+/// Listed contracts, such as the markets, hold shares for many accounts. So their shares can be neither frozen nor
 /// recovered, and shares that accounts have posted there cannot be moved by a forced transfer. Otherwise a measure
 /// against one account would hurt all of them.
 /// Liveness. Holders collect their income themselves. If the settlement token refuses to pay a claim, the call reverts
@@ -259,7 +259,7 @@ contract ClassToken is ERC20, IERC20Permit, ClassDomain, Nonces, AccessManaged, 
     }
 
     /// @notice Lets a lost wallet send and receive again, as far as the gate allows. Allowances that it gave are valid
-    /// again, and it owns again what it has in markets and vaults.
+    /// again, and it owns again what it has in markets.
     function readmit(address account) external restricted {
         Holder storage holder = _holders[account];
         require(holder.marks & LOST != 0, ClassToken_NotLost(account));
@@ -348,7 +348,7 @@ contract ClassToken is ERC20, IERC20Permit, ClassDomain, Nonces, AccessManaged, 
     }
 
     /// @notice Pays a holder's unclaimed income to the holder itself; anyone may call. Reverts if the holder is a
-    /// contract: a market or a vault books what it claims, and would not notice money that was sent to it. An
+    /// contract: a market books what it claims, and would not notice money that was sent to it. An
     /// account with EIP-7702 code is no contract.
     function claimFor(address holder) external returns (uint256 assets) {
         require(!isContract(holder), ClassToken_HolderIsContract(holder));

@@ -84,9 +84,6 @@ interface ILotHours {
     /// @notice The latest time until which a payment date waits for the lot's sold days to be settled; 0 if it does not
     /// wait.
     function awaitedUntilAt(LotId lotId, uint256 dayAt) external view returns (uint256 untilAt);
-
-    /// @notice The part of the lot's unsettled forward sales in a token that counts as contracted.
-    function firmAssets(LotId lotId, address asset) external view returns (uint256);
 }
 
 /// @title What an invoice asks about the downtime that a lessee has agreed to.

@@ -20,13 +20,7 @@ contract MockValuation is IValuation {
 
     /// @dev Sets a value that was computed now and stays usable forever.
     function setAssets(address facility, uint256 classIndex, uint256 exitAssets, uint256 entryAssets) external {
-        _values[facility][classIndex] = ClassValue(
-            exitAssets,
-            entryAssets,
-            uint64(block.timestamp),
-            type(uint32).max,
-            0
-        );
+        _values[facility][classIndex] = ClassValue(exitAssets, entryAssets, uint64(block.timestamp), type(uint32).max);
     }
 
     function setPrice(address facility, uint256 classIndex, uint256 priceWad) external {

@@ -8,17 +8,16 @@ struct ClassValue {
     uint256 entryAssets; // never below `exitAssets`
     uint64 computedAt; // time of the oldest input; 0: the value is void or unknown
     uint32 maxAgeSec;
-    uint64 heldUntilAt; // 0; an older valuation held a value that had jumped until this time
 }
 
 using {isUsable} for ClassValue global;
 
 /// @dev Whether a value may be acted on now.
 function isUsable(ClassValue memory value) view returns (bool) {
-    return block.timestamp >= value.heldUntilAt && block.timestamp <= uint256(value.computedAt) + value.maxAgeSec;
+    return block.timestamp <= uint256(value.computedAt) + value.maxAgeSec;
 }
 
-/// @title The functions of the valuation that a vault and an exchange call.
+/// @title The functions of the valuation that the exchange and a class's price call.
 interface IValuation {
     /// @notice The value of a class, however old: check `isUsable` before acting on it. Reverts for an unknown class,
     /// and in the middle of a call of the facility itself.
