@@ -3,7 +3,7 @@ import { encodeBytes32String, id, ZeroAddress, ZeroHash, type JsonRpcProvider, t
 import { USUAL_LETTING, lettingRulesOf } from "../server/model/deal/letting.ts";
 import { ceilDiv } from "../server/model/schedule.ts";
 import { min, sum } from "../server/protocol/bigints.ts";
-import { contractsAt, send, sendAppraisal, type Contracts } from "../server/protocol/contracts.ts";
+import { contractsAt, send, type Contracts } from "../server/protocol/contracts.ts";
 import type { Addresses, Deployment } from "../server/protocol/deployment.ts";
 import { RESIDUAL_BPS } from "../server/protocol/hardware/gpuModels.ts";
 import { identityAnchor, nodeKeyHash } from "../server/protocol/telemetry/identity.ts";
@@ -58,8 +58,6 @@ export interface Seeded {
 const UNITS_PER_CENT = 10_000n; // the settlement token has six decimals
 /** How long curves and ratings are valid. Their owners renew them before. */
 const INPUT_SEC = 400 * DAY_SEC;
-/** The vault buys a quarter of the senior class, and keeps a tenth of that amount in cash. */
-const [VAULT_PART, CASH_PART] = [4n, 10n];
 const GIFT_ASSETS = 1_000_000n * UNITS_PER_CENT;
 /** The part of its hours that a metered lot is expected to sell. */
 const METERED_USE_BPS = 7_000n;
@@ -90,12 +88,10 @@ export async function seed(options: SeedOptions): Promise<Seeded> {
   const listedLeaseIds = isListed ? [await letLot(0, cast.operator.address)] : [];
   const listings = isListed ? lots.map(({ lotId }, index) => ({ lotId, leaseId: listedLeaseIds[index] ?? 0n })) : [];
   const { facility, classTokens } = await createFacility(options, as(cast.admin), amounts, listings);
-  const vaultAssets = seniorAssets / VAULT_PART;
-  await fillVault(options, facility, classTokens[0] as string, vaultAssets);
   const halfAssets = seniorAssets / 2n;
   const residualAssets = costAssets + initialReserveAssets - seniorAssets;
   const giftAssets = options.hasDemo === true ? await subscribeGifts(options, facility, seniorAssets) : 0n;
-  await raise(options, facility, [halfAssets, seniorAssets - halfAssets - vaultAssets - giftAssets], residualAssets);
+  await raise(options, facility, [halfAssets, seniorAssets - halfAssets - giftAssets], residualAssets);
 
   for (const [index, cost] of costs.entries()) {
     const lotId = index + 1;
@@ -295,19 +291,6 @@ async function subscribeGifts(options: SeedOptions, facility: string, seniorAsse
     await send(as(nominee).facility(facility).subscribe(0, assets));
   }
   return assets * count;
-}
-
-/** The saver deposits in the vault, which subscribes to the senior class with it. A part stays cash. */
-async function fillVault(options: SeedOptions, facility: string, classToken: string, assets: bigint): Promise<void> {
-  const { cast, addresses, provider } = options;
-  const as = (wallet: Wallet) => contractsAt(addresses, wallet.connect(provider));
-  await send(as(cast.admin).vault.list(facility, 0, 2n * assets));
-  const paidAssets = assets + assets / CASH_PART;
-  await fund(options, cast.saver, addresses.vault, paidAssets);
-  await send(as(cast.saver).vault.deposit(paidAssets, cast.saver.address));
-  // Before anything is drawn, a share is worth its refund.
-  await sendAppraisal(as(cast.keeper).valuation, facility, []);
-  await send(as(cast.admin).vault.subscribe(classToken, assets));
 }
 
 /** Gives a party settlement tokens and lets a contract spend them. */

@@ -2,14 +2,13 @@ import { randomUUID } from "node:crypto";
 import { mkdirSync, readFileSync, existsSync } from "node:fs";
 import { join } from "node:path";
 
-import type { JsonRpcProvider, Wallet } from "ethers";
+import type { JsonRpcProvider, Signer, Wallet } from "ethers";
 
 import { replaceFileSync } from "../server/base/disk.ts";
 import { withImplementations } from "../server/protocol/clones.ts";
-import { parseDeployment, toRevisedId, type Deployment } from "../server/protocol/deployment.ts";
+import { parseDeployment, toDeploymentId, type Deployment } from "../server/protocol/deployment.ts";
 import { castOf, type Cast } from "./cast.ts";
-import { directBuilder } from "../server/deploy/builder.ts";
-import { buildSystem } from "../server/deploy/deploy.ts";
+import { deploy, type SystemOptions } from "../server/deploy/deploy.ts";
 import { seedDemo } from "./demo/seed.ts";
 import type { FleetLot } from "./fleet.ts";
 import { handOver, type Seats } from "../server/deploy/handover.ts";
@@ -67,7 +66,7 @@ interface KeptWorld {
 const COINS = 10n ** 24n;
 
 /** The deployment of a folder. The first run makes it: contracts, facility, lots, leases and a market. */
-export async function buildWorld(options: WorldOptions, builderOf = directBuilder): Promise<World> {
+export async function buildWorld(options: WorldOptions, deploySystem = deployCurrent): Promise<World> {
   const { provider, fleet, folder } = options;
   const cast = castOf(options.seed, fleet.length);
   const file = join(folder, "world.json");
@@ -83,7 +82,7 @@ export async function buildWorld(options: WorldOptions, builderOf = directBuilde
   }
   await giveCoins(provider, cast);
   const startBlock = await provider.getBlockNumber();
-  const addresses = await buildSystem(await builderOf(cast.admin.connect(provider)), {
+  const { id, addresses } = await deploySystem(cast.admin.connect(provider), {
     auditor: cast.auditor.address,
     oracles: cast.oracles.map((oracle) => oracle.address),
     startEpoch: options.startEpoch ?? BigInt(options.startAt / 3600),
@@ -93,7 +92,7 @@ export async function buildWorld(options: WorldOptions, builderOf = directBuilde
   const added = hasDemo ? await seedDemo({ ...options, addresses, cast }) : [];
   const { chainId } = await provider.getNetwork();
   const deployment = await withImplementations(provider, {
-    id: builderOf === directBuilder ? toRevisedId(randomUUID()) : randomUUID(), // tests also build with older code
+    id,
     chainId: Number(chainId),
     startBlock,
     addresses,
@@ -110,6 +109,10 @@ export async function buildWorld(options: WorldOptions, builderOf = directBuilde
   const kept: KeptWorld = { deployment, cost: String(costAssets), senior: String(seniorAssets), hasDemo };
   replaceFileSync(file, `${JSON.stringify(kept, null, 2)}\n`, 0o644);
   return { deployment, cast, costAssets, seniorAssets, hasDemo };
+}
+
+async function deployCurrent(admin: Signer, options: SystemOptions): Promise<Pick<Deployment, "id" | "addresses">> {
+  return { id: toDeploymentId(randomUUID()), addresses: await deploy({ admin, ...options }) };
 }
 
 /** Gives gas money to everybody who sends transactions. The oracles' report keys and those who only sign get none. */

@@ -9,7 +9,7 @@ import { connectChain } from "../../server/local.ts";
 import { openFiles } from "../../server/store/files.ts";
 import { startPostgres } from "../../server/store/postgres.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
-import { toRevisedId, type Deployment } from "../../server/protocol/deployment.ts";
+import { toDeploymentId, type Deployment } from "../../server/protocol/deployment.ts";
 import { DAY_SEC } from "../../server/protocol/seconds.ts";
 import { nodeKeyHash } from "../../server/protocol/telemetry/identity.ts";
 import { identityLines, identityRootOf } from "../../server/protocol/telemetry/identityTree.ts";
@@ -165,7 +165,7 @@ async function build(
       });
     }
     return {
-      id: isOlder ? uuidOf(seed) : toRevisedId(uuidOf(seed)),
+      id: isOlder ? uuidOf(seed) : toDeploymentId(uuidOf(seed)),
       chainId: chain.chainId,
       startBlock: 0,
       addresses,

@@ -1,8 +1,8 @@
-import { getAddress, toQuantity, type JsonRpcProvider } from "ethers";
+import { getAddress, toQuantity, type Interface, type JsonRpcProvider } from "ethers";
 
 import { Failure, codeOf } from "../base/failure.ts";
 import type { Hex } from "../protocol/bytes.ts";
-import { INTERFACES, type ContractName } from "../protocol/contracts.ts";
+import { interfacesOf, type ContractName } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { jsonFields } from "../protocol/eventJson.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
@@ -213,7 +213,7 @@ export function startFollower(options: FollowOptions): Follower {
       if (contract === undefined || block < from || block > to || log.removed === true) {
         throw new Refusal("Follow_StrayLog", { address, block, txHash: log.transactionHash });
       }
-      events.push({ ...decode(contract, log), block, address, contract });
+      events.push({ ...decode(interfacesOf(deployment.addresses)[contract], contract, log), block, address, contract });
     });
     return events;
   };
@@ -539,10 +539,11 @@ export function startFollower(options: FollowOptions): Follower {
 type Event = EventRow & { blockHash: Hex };
 
 function decode(
+  abi: Pick<Interface, "parseLog">,
   contract: ContractName,
   log: RpcLog & { transactionIndex?: string },
 ): Omit<Event, "block" | "address" | "contract"> {
-  const parsed = INTERFACES[contract].parseLog(log);
+  const parsed = abi.parseLog(log);
   const txHash = log.transactionHash as Hex;
   if (parsed === null) throw new Refusal("Follow_UnknownEvent", { contract, topic: log.topics[0] ?? "", txHash });
   const { name, args, fragment } = parsed;

@@ -13,7 +13,6 @@ import { Refunds__factory } from "../../types/factories/compute/Refunds__factory
 import { Resale__factory } from "../../types/factories/compute/Resale__factory.ts";
 import { Spot__factory } from "../../types/factories/compute/Spot__factory.ts";
 import { Stops__factory } from "../../types/factories/compute/Stops__factory.ts";
-import { ForwardIncome__factory } from "../../types/factories/valuation/ForwardIncome__factory.ts";
 import type { Addresses } from "../protocol/deployment.ts";
 import type { Builder } from "./builder.ts";
 
@@ -33,24 +32,17 @@ const LIBRARIES = {
 };
 
 type Links = Parameters<typeof ComputeMarket__factory.linkBytecode>[0];
-type Dependencies = Pick<Addresses, "asset" | "registry" | "telemetry" | "leases" | "computeIndex" | "valuation">;
+type Dependencies = Pick<Addresses, "asset" | "registry" | "telemetry" | "leases" | "computeIndex">;
 
 /** Deploys the compute market with its libraries, and returns its address. */
 export async function placeCompute(builder: Builder, dependencies: Dependencies): Promise<string> {
-  const { asset, registry, telemetry, leases, computeIndex, valuation } = dependencies;
+  const { asset, registry, telemetry, leases, computeIndex } = dependencies;
   const nobody = new VoidSigner(ZeroAddress);
   const links = {} as Links;
   for (const [name, { bytecode }] of Object.entries(LIBRARIES)) {
     const address = await builder.place(name, Promise.resolve({ data: bytecode }));
     links[`project/contracts/compute/${name}.sol:${name}` as keyof Links] = address;
   }
-  const forwardIncome = await builder.place(
-    "ForwardIncome",
-    new ForwardIncome__factory(nobody).getDeployTransaction(registry, valuation),
-  );
   const market = new ComputeMarket__factory(links, nobody);
-  return await builder.place(
-    "compute",
-    market.getDeployTransaction(asset, registry, telemetry, leases, computeIndex, forwardIncome),
-  );
+  return await builder.place("compute", market.getDeployTransaction(asset, registry, telemetry, leases, computeIndex));
 }

@@ -16,7 +16,7 @@ export function filledSeats(seats: Seats): { office: Office; account: string }[]
 }
 
 /** What the hand-over needs to know of a deployment. */
-type Place = Pick<Deployment, "addresses" | "facilities" | "vaults">;
+type Place = Pick<Deployment, "addresses" | "facilities">;
 
 interface GovernedTarget {
   readonly contract: Governed;
@@ -29,13 +29,12 @@ export function governedTargets(
     readonly facilities: readonly { readonly address: string; readonly classTokens: readonly string[] }[];
   },
 ): GovernedTarget[] {
-  const { addresses, facilities, vaults = [] } = deployment;
+  const { addresses, facilities } = deployment;
   const single = (Object.keys(FUNCTIONS) as Governed[]).filter(
     (kind): kind is Governed & keyof Addresses => kind in addresses,
   );
   return [
     ...single.map((contract): GovernedTarget => ({ contract, target: addresses[contract]! })),
-    ...vaults.map(({ address }): GovernedTarget => ({ contract: "vault", target: address })),
     ...facilities.flatMap(({ address, classTokens }) => clonesOf(address, classTokens)),
   ];
 }

@@ -7,7 +7,7 @@ import { connectChain } from "../chain/provider.ts";
 import { requireContract, startLocalChain } from "../localChain/chain.ts";
 import { LOCAL_CHAIN_ID } from "../localChain/engine.ts";
 import { contractsAt } from "../protocol/contracts.ts";
-import { toRevisedId, type Deployment } from "../protocol/deployment.ts";
+import { toDeploymentId, type Deployment } from "../protocol/deployment.ts";
 import { HOUR_SEC } from "../protocol/seconds.ts";
 import { openFiles } from "../store/files.ts";
 import { clockAt, deploymentOf, exclusively, hasFile, pathIn, runOf, writeJson, type Say } from "./folder.ts";
@@ -74,7 +74,7 @@ async function deployOn(
     hasFeed: false,
   });
   return {
-    id: toRevisedId(randomUUID()),
+    id: toDeploymentId(randomUUID()),
     chainId: LOCAL_CHAIN_ID,
     startBlock,
     addresses,

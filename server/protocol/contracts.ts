@@ -9,8 +9,7 @@ import {
   type TransactionReceipt,
 } from "ethers";
 
-import type { AdaptiveRate } from "../../types/credit/AdaptiveRate.ts";
-import { AdaptiveRate__factory } from "../../types/factories/credit/AdaptiveRate__factory.ts";
+import { KinkedRate__factory } from "../../types/factories/credit/KinkedRate__factory.ts";
 import { ClassToken__factory } from "../../types/factories/facility/ClassToken__factory.ts";
 import { Facility__factory } from "../../types/factories/facility/Facility__factory.ts";
 import { LotFeed__factory } from "../../types/factories/telemetry/LotFeed__factory.ts";
@@ -19,11 +18,14 @@ import type { Addresses } from "./deployment.ts";
 import { inclusionOf, type Inclusion } from "./mined.ts";
 import { nodeErrorOf } from "./nodeError.ts";
 import { Refusal } from "./refusal.ts";
+import { isOlderSystem, type ReleasedHandles } from "./released.ts";
+import RELEASED_ABI from "./releasedAbi.json" with { type: "json" };
 import {
   SYSTEM_FACTORIES,
   deployedContracts,
   type OptionalContract,
   type RequiredContract,
+  type RetiredContract,
 } from "./systemContracts.ts";
 import { gasLimitOn } from "./gasLimit.ts";
 
@@ -37,40 +39,71 @@ const FACTORIES = {
 } as const;
 
 type Factories = typeof FACTORIES;
-export type ContractName = keyof Factories;
-type Interfaces = { readonly [Name in ContractName]: ReturnType<Factories[Name]["createInterface"]> };
-type Handles = { readonly [Name in ContractName]: ReturnType<Factories[Name]["connect"]> };
-type SystemContracts = Pick<Handles, RequiredContract> & Partial<Pick<Handles, OptionalContract>>;
+/** A contract that this version deploys. */
+export type CurrentContract = keyof Factories;
+export type ContractName = CurrentContract | RetiredContract;
+type Handles = { readonly [Name in CurrentContract]: ReturnType<Factories[Name]["connect"]> } & Pick<
+  ReleasedHandles,
+  RetiredContract
+> & { readonly rateModel: ReturnType<typeof KinkedRate__factory.connect> };
+type InterfacesOf<Of extends Record<keyof Of, { readonly interface: unknown }>> = {
+  readonly [Name in keyof Of]: Of[Name]["interface"];
+};
+type Interfaces = InterfacesOf<Pick<Handles, ContractName>>;
 
-/**
- * Every contract's interface by name. They decode events and reverts; a contract can revert with the error of another
- * one that it called.
- */
+/** The interfaces of today's contracts by name. To decode what is on a chain, use `interfacesOf`. */
 export const INTERFACES = Object.fromEntries(
   Object.entries(FACTORIES).map(([name, factory]) => [name, factory.createInterface()]),
-) as unknown as Interfaces;
+) as unknown as Pick<Interfaces, CurrentContract>;
 
-const RATE_MODEL = AdaptiveRate__factory.createInterface();
+const RATE_MODEL = KinkedRate__factory.createInterface();
 
-export type Contracts = ReturnType<typeof contractsAt>;
+let released: InterfacesOf<ReleasedHandles> | undefined;
+
+/** The interfaces of the contracts up to 0.10.0. They are parsed at their first use, which takes a tenth of a second. */
+export function releasedInterfaces(): InterfacesOf<ReleasedHandles> {
+  return (released ??= Object.fromEntries(
+    Object.entries(RELEASED_ABI).map(([name, lines]) => [name, new Interface(lines)]),
+  ) as unknown as InterfacesOf<ReleasedHandles>);
+}
+
+/**
+ * The interfaces of a system's contracts, by its generation. They have today's types, because the released contracts
+ * give the same names to what both have. The interface of a contract that the system lacks must not be used.
+ */
+export function interfacesOf(addresses: Pick<Addresses, "vault">): Interfaces {
+  return (isOlderSystem(addresses) ? releasedInterfaces() : INTERFACES) as unknown as Interfaces;
+}
+
+/** The contracts that a system has one of, and those that are found by an address. */
+type Connected<Of extends Record<ContractName | "rateModel", unknown>> = Pick<Of, RequiredContract> &
+  Partial<Pick<Of, OptionalContract | "lotFeed">> & {
+    readonly [Name in "facility" | "classToken" | "rateModel" | "classPrice"]: (address: string) => Of[Name];
+  };
+
+export type Contracts = Connected<Handles> & {
+  /** Only on an older deployment: the same handles, with the functions and fields that today's contracts lack. */
+  readonly released?: Connected<ReleasedHandles> & Pick<ReleasedHandles, RetiredContract>;
+};
 
 /**
  * Typed handles to the contracts of a system. They are not made by the factories, which parse the whole ABI for each
  * handle: that takes 20 ms for one system.
  */
-export function contractsAt(addresses: Addresses, runner: ContractRunner) {
-  const connect = <Name extends ContractName>(name: Name, address: string) =>
-    new Contract(address, INTERFACES[name], runner) as unknown as Handles[Name];
-  return {
-    ...(Object.fromEntries(
-      deployedContracts(addresses).map(([name, address]) => [name, connect(name, address)]),
-    ) as SystemContracts),
-    facility: (address: string) => connect("facility", address),
-    classToken: (address: string) => connect("classToken", address),
-    rateModel: (address: string) => new Contract(address, RATE_MODEL, runner) as unknown as AdaptiveRate,
-    classPrice: (address: string) => connect("classPrice", address),
-    ...(addresses.lotFeed !== undefined && { lotFeed: connect("lotFeed", addresses.lotFeed) }),
+export function contractsAt(addresses: Addresses, runner: ContractRunner): Contracts {
+  const isOlder = isOlderSystem(addresses);
+  const interfaces = { rateModel: RATE_MODEL, ...interfacesOf(addresses) };
+  const connect = (name: keyof typeof interfaces) => (address: string) =>
+    new Contract(address, interfaces[name], runner);
+  const handles = {
+    ...Object.fromEntries(deployedContracts(addresses).map(([name, address]) => [name, connect(name)(address)])),
+    facility: connect("facility"),
+    classToken: connect("classToken"),
+    rateModel: connect("rateModel"),
+    classPrice: connect("classPrice"),
+    ...(addresses.lotFeed !== undefined && { lotFeed: connect("lotFeed")(addresses.lotFeed) }),
   };
+  return { ...handles, ...(isOlder && { released: handles }) } as unknown as Contracts;
 }
 
 const RECEIPT_WAIT_MS = 180_000;
@@ -136,8 +169,8 @@ function asError(thrown: unknown): Error {
 }
 
 /**
- * A contract's answer, or `otherwise` if the contract does not have the function. Deployed contracts do not change, and
- * this program must be able to read older ones.
+ * A contract's answer, or `otherwise` if the contract does not have the function, as those of early releases may not. A
+ * function that today's contracts lack is called only through `released`, so its absence never marks them as older.
  */
 export async function answerOr<T, U>(answer: Promise<T>, otherwise: U): Promise<T | U> {
   try {
@@ -204,13 +237,24 @@ export function failedCallOf(thrown: unknown): { from?: string | undefined; to: 
   return to && data ? { from, to, data } : undefined;
 }
 
-/** The contracts' errors by selector. ethers hashes every signature again in each search, which takes milliseconds. */
+/**
+ * The errors of today's and of the released contracts by selector; a contract can revert with the error of another one
+ * that it called. ethers hashes every signature again in each search, which takes milliseconds.
+ */
 let errors: Map<string, ErrorFragment> | undefined;
+
+/** Every error that a contract of any deployment can revert with, today's first. */
+export function listErrors(): ErrorFragment[] {
+  const lines = new Set(Object.values(RELEASED_ABI).flatMap((all) => all.filter((line) => line.startsWith("error "))));
+  return [
+    ...Object.values(INTERFACES).flatMap(({ fragments }) => fragments.filter((one) => ErrorFragment.isFragment(one))),
+    ...[...lines].map((line) => ErrorFragment.from(line)),
+  ];
+}
 
 function refusalIn(data: string): Refusal | undefined {
   errors ??= new Map(
-    Object.values(INTERFACES)
-      .flatMap(({ fragments }) => fragments.filter((one) => ErrorFragment.isFragment(one)))
+    listErrors()
       .reverse()
       .map((error) => [error.selector, error]),
   );

@@ -96,8 +96,9 @@ export interface VaultPlace {
 
 type Vaults = Pick<PublicDeployment, "addresses" | "vaults">;
 
-/** The vaults of a deployment, the dollar's first. */
+/** The vaults of an older deployment, the dollar's first. A new deployment has none. */
 export function vaultsOf({ addresses, vaults = [] }: Vaults): VaultPlace[] {
+  if (addresses.vault === undefined) return [];
   return [{ code: DOLLAR, address: addresses.vault, asset: addresses.asset }, ...vaults];
 }
 

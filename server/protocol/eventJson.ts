@@ -2,6 +2,7 @@ import type { ParamType } from "ethers";
 
 import type { TypedContractEvent } from "../../types/common.ts";
 import type { ContractName, Contracts } from "./contracts.ts";
+import type { ReleasedHandles } from "./released.ts";
 
 // A decoded event as JSON: arguments by name, integers as decimal strings, structs as objects. The read model stores
 // events in this form, and a browser that reads logs from its own node makes the same.
@@ -11,8 +12,10 @@ export type Json = string | boolean | Json[] | { [name: string]: Json };
 type ContractOf<Name extends ContractName> = Contracts[Name] extends (address: string) => infer Contract
   ? Contract
   : NonNullable<Contracts[Name]>;
-type EventsOf<Name extends ContractName> =
-  ContractOf<Name> extends { readonly filters: infer Filters } ? Filters : never;
+type FiltersOf<Contract> = Contract extends { readonly filters: infer Filters } ? Filters : never;
+/** The events of a contract: today's, and those that only a stored chain of an older version has. */
+export type EventsOf<Name extends ContractName> = FiltersOf<ContractOf<Name>> &
+  Omit<FiltersOf<ReleasedHandles[Name]>, keyof FiltersOf<ContractOf<Name>>>;
 
 /** The events of a contract by name. */
 export type EventName<Name extends ContractName> = Exclude<keyof EventsOf<Name> & string, `${string}(${string}`>;

@@ -23,7 +23,6 @@ export const RESTRICTED = {
   valuation: ["setCurve", "setHaircuts", "setDiscount", "rate"],
   computeIndex: ["listPublisher"],
   markets: ["enableIrm", "enableLltv", "pauseBorrowing", "resumeBorrowing", "setFee", "setFeeRecipient"],
-  vault: ["list", "raiseCap", "lowerCap", "closeClass", "subscribe", "buy", "sell", "pause", "resume", "suspend"],
   exchange: ["setFee", "setFeeRecipient"],
 } as const;
 

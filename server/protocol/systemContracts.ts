@@ -19,7 +19,6 @@ import { Registry__factory } from "../../types/factories/registry/Registry__fact
 import { Telemetry__factory } from "../../types/factories/telemetry/Telemetry__factory.ts";
 import { ComputeIndex__factory } from "../../types/factories/valuation/ComputeIndex__factory.ts";
 import { Valuation__factory } from "../../types/factories/valuation/Valuation__factory.ts";
-import { IncomeVault__factory } from "../../types/factories/vault/IncomeVault__factory.ts";
 import { Refusal } from "./refusal.ts";
 
 /** The contracts that a deployment of an older version does not have. Their addresses and handles may be missing. */
@@ -51,19 +50,22 @@ export const SYSTEM_FACTORIES = {
   disputes: Disputes__factory,
   exchange: ShareExchange__factory,
   leverage: Leverage__factory,
-  vault: IncomeVault__factory,
   statements: AuditStatements__factory,
   ...OPTIONAL_FACTORIES,
 } as const;
 
-export type SystemContract = keyof typeof SYSTEM_FACTORIES;
-export const SYSTEM_CONTRACTS = Object.keys(SYSTEM_FACTORIES) as SystemContract[];
+/** The contracts that only a deployment of an older version has. */
+const RETIRED_CONTRACTS = ["vault"] as const;
+export type RetiredContract = (typeof RETIRED_CONTRACTS)[number];
 
-export type OptionalContract = keyof typeof OPTIONAL_FACTORIES;
+export type SystemContract = keyof typeof SYSTEM_FACTORIES | RetiredContract;
+export const SYSTEM_CONTRACTS = [...Object.keys(SYSTEM_FACTORIES), ...RETIRED_CONTRACTS] as SystemContract[];
+
+export type OptionalContract = keyof typeof OPTIONAL_FACTORIES | RetiredContract;
 export type RequiredContract = Exclude<SystemContract, OptionalContract>;
 
 export function isOptional(name: SystemContract): name is OptionalContract {
-  return name in OPTIONAL_FACTORIES;
+  return name in OPTIONAL_FACTORIES || !(name in SYSTEM_FACTORIES);
 }
 
 /** The contracts that a deployment has, each with its address. */

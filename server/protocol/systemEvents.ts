@@ -1,7 +1,7 @@
 import { EventFragment, type Interface, type Log, type Provider } from "ethers";
 
 import { openBook, type Book } from "./compute/book.ts";
-import { INTERFACES, answerOr, contractsAt } from "./contracts.ts";
+import { INTERFACES, answerOr, contractsAt, interfacesOf } from "./contracts.ts";
 import type { PublicDeployment } from "./deployment.ts";
 import { plainEvent, type PlainEvent } from "./plainEvent.ts";
 import { searchedLogs, type IsAll } from "./searches.ts";
@@ -79,13 +79,13 @@ export function selectEvents<Name extends SystemContract>(
   const watched = new Map<string, Name>();
   for (const [name, address] of deployedContracts(addresses))
     if (names.includes(name as Name)) watched.set(address.toLowerCase(), name as Name);
-  const abis = names.map((name): Pick<Interface, "getEvent"> => INTERFACES[name]);
+  const abis = [...watched.values()].map((name): Pick<Interface, "getEvent"> => interfacesOf(addresses)[name]);
   const topics = eventNames?.flatMap((event) => abis.flatMap((abi) => abi.getEvent(event)?.topicHash ?? []));
   const address = [...watched.keys()];
   const decode = async (logs: readonly Log[]) => {
     const events: (PlainEvent<Name> & Position)[] = [];
     await forEachYielding(logs, (log) => {
-      const event = plainEvent(watched.get(log.address.toLowerCase())!, log);
+      const event = plainEvent(addresses, watched.get(log.address.toLowerCase())!, log);
       if (event === undefined || isEmptyTransfer(event)) return;
       events.push({ ...event, blockNumber: log.blockNumber, index: log.index });
     });

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { deploy } from "../../server/deploy/deploy.ts";
-import { toRevisedId, type Deployment } from "../../server/protocol/deployment.ts";
+import { toDeploymentId, type Deployment } from "../../server/protocol/deployment.ts";
 import { castOf, type Cast } from "../../world/cast.ts";
 import { startCopy, type OwnSite, type Site } from "./chain.ts";
 
@@ -42,7 +42,7 @@ export async function deployOn({ chain, provider }: Site, cast: Cast, startAt: n
   });
   const { chainId } = chain;
   return {
-    id: toRevisedId(randomUUID()),
+    id: toDeploymentId(randomUUID()),
     chainId,
     startBlock: 0,
     addresses,

@@ -2,14 +2,14 @@ import { hash } from "node:crypto";
 
 import { buildWorld, type World, type WorldOptions } from "../../world/world.ts";
 import { startCopy, type OwnSite } from "./chain.ts";
-import { olderBuilder } from "./older.ts";
+import { deployRelease, type Release } from "./older.ts";
 
 // The world "leased": what `npm start` has before its first hour. Lots are registered, financed by a facility and
 // leased, and there is a market for loans.
 
 type Plan = Omit<WorldOptions, "provider" | "folder"> & {
-  /** Whether the system has the contracts of 0.9.0. */
-  isOlder?: boolean | undefined;
+  /** The release whose contracts the system has; by default today's. */
+  release?: Release | undefined;
 };
 
 /** Starts a copy of the world with this plan. */
@@ -19,7 +19,7 @@ export async function startLeased(plan: Plan): Promise<OwnSite & { readonly worl
     name: `leased-${hash("sha256", text).slice(0, 16)}`,
     genesisAt: plan.genesisAt,
     async build({ provider, folder }) {
-      await buildWorld({ ...plan, provider, folder }, plan.isOlder === true ? olderBuilder : undefined);
+      await buildWorld({ ...plan, provider, folder }, plan.release && deployRelease.bind(null, plan.release));
     },
   });
   // The folder has the record of the deployment, so nothing is sent.

@@ -5,7 +5,6 @@ import { min } from "../../server/protocol/bigints.ts";
 import { answerOr, answerOrRefusal, send } from "../../server/protocol/contracts.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
 import { BPS, DAY_SEC, RAY, YEAR_SEC } from "../../server/protocol/units.ts";
-import { AdaptiveRate__factory } from "../../types/factories/credit/AdaptiveRate__factory.ts";
 import { headAt } from "../blockTime.ts";
 import { fund } from "../seed.ts";
 import type { Scene } from "./scene.ts";
@@ -68,11 +67,11 @@ function utilizationBpsFor(rateBps: bigint): bigint {
 async function keepSupply(scene: Scene, comingAssets: bigint): Promise<void> {
   const market = marketOf(scene);
   const { lender } = scene.cast;
-  const { markets } = scene.as(lender);
+  const { markets, released } = scene.as(lender);
   const [totals, { supplyShares }, rateRay] = await Promise.all([
     markets.market(market.id),
     markets.position(market.id, lender.address),
-    answerOr(AdaptiveRate__factory.connect(market.irm, scene.provider).rateAtTargetPerSecondRay(market.id), undefined),
+    released && answerOr(released.rateModel(market.irm).rateAtTargetPerSecondRay(market.id), undefined),
   ]);
   const utilizationBps = rateRay === undefined ? KINK_BPS : utilizationBpsFor((rateRay * YEAR_SEC * BPS) / RAY);
   const wantedAssets = ((totals.totalBorrowAssets + comingAssets) * BPS) / utilizationBps;

@@ -65,7 +65,7 @@ export function eventsIn<Name extends PlainEvent<"compute">["name"]>(
   const events = receipts
     .flatMap(({ logs }) => logs)
     .filter(({ address }) => address.toLowerCase() === deployment.addresses.compute!.toLowerCase())
-    .flatMap((log) => plainEvent("compute", log) ?? [])
+    .flatMap((log) => plainEvent(deployment.addresses, "compute", log) ?? [])
     .filter((event) => event.name === name);
   return events.map(({ args }) => args) as Extract<PlainEvent<"compute">, { name: Name }>["args"][];
 }
