@@ -14,8 +14,6 @@ import { DELIVERING_ACTIONS } from "./power/delivering.ts";
 import { PAYING_ACTIONS } from "./power/paying.ts";
 import { recoverWallet } from "./shares/recovery.ts";
 import { SHARE_ACTIONS } from "./shares/shares.ts";
-import { VAULT_ACTIONS } from "./vault/vault.ts";
-import { buyClaim } from "./vault/vaultClaim.ts";
 import { withdrawStatement } from "./auditor/statements.ts";
 import { payInvoice, prepayRent } from "./lessee/paying.ts";
 import { renewLease } from "./lessee/renewal.ts";
@@ -47,7 +45,6 @@ import { ruleOnDispute } from "./staff/ruling.ts";
 import { releaseLost } from "./workout/lostLot.ts";
 import { payOff } from "./workout/payoff.ts";
 import { standstill } from "./workout/standstill.ts";
-import { suspendVault } from "./workout/suspension.ts";
 
 /** Every action. Each is a verb of its group's command, and has a form on the portal's page of actions. */
 export const CATALOGUE: readonly Action[] = [
@@ -55,8 +52,6 @@ export const CATALOGUE: readonly Action[] = [
   ...SHARE_ACTIONS,
   ...FILL_ACTIONS,
   ...ORDER_ACTIONS,
-  ...VAULT_ACTIONS,
-  buyClaim,
   ...MARKET_ACTIONS,
   ...LIQUIDATION_ACTIONS,
   recoverWallet,
@@ -125,5 +120,4 @@ export const CATALOGUE: readonly Action[] = [
   standstill,
   payOff,
   releaseLost,
-  suspendVault,
 ];

@@ -8,7 +8,6 @@ const OPENINGS: Readonly<Record<string, Module>> = {
   "invest supply": "lending",
   "invest supply-collateral": "lending",
   "invest borrow": "lending",
-  "invest deposit": "vault",
   "compute offer": "spot",
   "compute rent": "spot",
   "compute order": "spot",
