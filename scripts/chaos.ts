@@ -7,7 +7,6 @@ import { Command, InvalidArgumentError } from "commander";
 import { judge, type Judgement } from "./chaos/judge.ts";
 import { FAULT_KINDS, FAULTS, type FaultKind } from "./chaos/plan.ts";
 import { runChaos, type FaultPeriod } from "./chaos/run.ts";
-import { buildOf } from "./compat/older.ts";
 import { whole } from "../world/options.ts";
 
 // Runs four oracle processes, a chain and thousands of readings while everything that can fail does. Afterwards every
@@ -22,7 +21,6 @@ interface Given {
   json: boolean;
   keep: boolean;
   data?: string;
-  older?: string;
   slow: number;
 }
 
@@ -54,7 +52,6 @@ function readCommand(args: string[]): Given {
       faultKinds,
       FAULT_KINDS,
     )
-    .option("--older <version>", "run two of the oracles in an earlier version, such as 0.3.0, or at a commit")
     .option("--slow <n>", "make blocks, rounds and time limits n times as long, for a busy machine", whole(1, 50), 1)
     .option("--json", "print only the result on standard output, as JSON", false)
     .option("--keep", "keep the folder even if nothing was found", false)
@@ -94,7 +91,6 @@ async function main(): Promise<void> {
         folder,
         log,
         signal: abort.signal,
-        older: given.older === undefined ? undefined : buildOf(given.older),
         slowFactor: given.slow,
         lotCount: LOTS,
         nodesPerLot: given.nodes,

@@ -2,6 +2,7 @@ import { enableCompileCache } from "node:module";
 import { join } from "node:path";
 
 import { toldToEnd } from "../server/base/closing.ts";
+import { isOlderSystem } from "../server/protocol/released.ts";
 import { HOUR_SEC } from "../server/protocol/seconds.ts";
 import { calledAs } from "../world/calledAs.ts";
 import type { FleetLot } from "../world/fleet.ts";
@@ -54,10 +55,10 @@ function describe(world: World, fleet: readonly FleetLot[], progress: Progress):
 }
 
 /** What a person can do next. */
-function offerOf({ program, demo, deploymentFile, chainUrl }: Job): string {
+function offerOf({ world, program, demo, deploymentFile, chainUrl }: Job): string {
   return [
     "",
-    demo === undefined
+    demo === undefined || isOlderSystem(world.deployment.addresses)
       ? `Open ${program.apiUrl} in a browser.`
       : `Open ${program.apiUrl} and press "Try it" to invest test money, or "Get started" for another role.`,
     "For the commands, in another terminal:",

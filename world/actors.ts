@@ -1,16 +1,10 @@
 import { ZeroHash, type Block, type JsonRpcProvider, type Wallet } from "ethers";
 
-import {
-  answerOrRefusal,
-  contractsAt,
-  explainRevert,
-  send,
-  sendAppraisal,
-  type Contracts,
-} from "../server/protocol/contracts.ts";
+import { contractsAt, explainRevert, send, sendAppraisal } from "../server/protocol/contracts.ts";
 import type { Deployment } from "../server/protocol/deployment.ts";
 import { signOrder, type Order } from "../server/protocol/order.ts";
 import { Refusal } from "../server/protocol/refusal.ts";
+import { isOlderSystem } from "../server/protocol/released.ts";
 import { DAY_SEC } from "../server/protocol/seconds.ts";
 import { domainOf } from "../server/protocol/typed.ts";
 import { BPS, WAD } from "../server/protocol/units.ts";
@@ -27,15 +21,12 @@ export interface Actors {
    * paid.
    */
   payRent(): Promise<boolean>;
-  /**
-   * At the end of a day publishers sign its price of compute. On the day before a payment date the saver asks for money
-   * back.
-   */
+  /** At the end of a day publishers sign its price of compute. */
   endDay(at: number): Promise<void>;
   /**
-   * After a payment date holders claim, and the vault pays waiting redemptions. After the first date the first investor
-   * borrows and the second sells shares to the vault. After later ones the first investor repays, from income and from
-   * its own money.
+   * After a payment date holders claim. After the first date the second investor sells shares to the saver, and the
+   * first borrows, unless the deployment is an older one. After later ones the first investor repays, from income and
+   * from its own money.
    */
   afterPayment(paymentIndex: number): Promise<string[]>;
 }
@@ -44,24 +35,15 @@ export interface Actors {
 const BORROW_BPS = 5_000n;
 const REPAY_PARTS = 10n;
 /**
- * The part of its vault shares that the saver asks back each month; the part of its shares that the second investor
- * sells once, their price as a part of their principal, and the most accrued interest in that sale.
+ * The part of its shares that the second investor sells once, their price as a part of their principal, and the most
+ * accrued interest in that sale.
  */
-const [REDEEM_BPS, SALE_BPS, PRICE_BPS, ACCRUED_BPS] = [500n, 500n, 9_950n, 100n];
+const [SALE_BPS, PRICE_BPS, ACCRUED_BPS] = [500n, 9_950n, 100n];
 const PRICE_SCALE = 10n ** 36n;
 
-/** The vault pays the redemptions that wait, as far as it can now. */
-export async function fillRedemptions(vault: Contracts["vault"]): Promise<void> {
-  for (;;) {
-    const filled = await answerOrRefusal(vault.fulfil.staticCall());
-    if (filled instanceof Refusal || filled.shares === 0n) return;
-    await send(vault.fulfil());
-  }
-}
-
 /**
- * Visitors can change what the actors count on: they can revoke an attestation, or take all of the vault's cash. With
- * `onRefusal`, an actor that a contract refuses leaves that step out.
+ * Visitors can change what the actors count on: they can revoke an attestation, for example. With `onRefusal`, an actor
+ * that a contract refuses leaves that step out.
  */
 export function actorsOf(
   world: World,
@@ -82,15 +64,6 @@ export function actorsOf(
     const assets = await own.claimableAssets(holder.address);
     if (assets > 0n) await send(own.claim(holder.address));
     return assets;
-  };
-
-  /** What the keeper has claimed of a class for the vault since a payment date. */
-  const vaultIncomeSince = async (paymentIndex: number, token: string): Promise<bigint> => {
-    const { vault, facility } = as(cast.keeper);
-    const paying = facility(place.address);
-    const [payment] = await paying.queryFilter(paying.filters.PaymentMade(paymentIndex));
-    const claims = await vault.queryFilter(vault.filters.IncomeClaimed(token), payment?.blockNumber);
-    return claims.reduce((sum, { args }) => sum + args.assets, 0n);
   };
 
   /** Appraises all lots, as anyone may. The inputs were set and dated at the start. */
@@ -136,7 +109,7 @@ export function actorsOf(
     return `investor repays ${dollars(income)} from the income of the collateral, and a tenth of the rest`;
   };
 
-  /** The second investor signs a sell order, and the vault's allocator fills it. */
+  /** The second investor signs a sell order, and the saver fills it. */
   const trade = async (): Promise<string> => {
     const seller = cast.investors[1] as Wallet;
     const [shareToken] = place.classTokens as [string];
@@ -146,7 +119,7 @@ export function actorsOf(
     const principalAssets = (shares * (await own.facility(place.address).poolFactorWad(0))) / WAD;
     const order: Order = {
       maker: seller.address,
-      taker: addresses.vault,
+      taker: cast.saver.address,
       shareToken,
       asset: addresses.asset,
       isSell: true,
@@ -164,21 +137,9 @@ export function actorsOf(
     const paidAssets = priceAssets + accruedAssets;
     // Interest accrues every second until the trade is done, so the limit is above the quote.
     const limitAssets = priceAssets + order.maxAccruedAssets;
-    await send(as(cast.offices.ALLOCATOR).vault.buy(order, signature, shares, limitAssets));
-    return `investor sells senior shares of ${dollars(shares)} to the vault for ${dollars(paidAssets)}`;
-  };
-
-  /** The vault pays the redemptions that wait, and the saver takes its money. */
-  const redeem = async (): Promise<string> => {
-    const { vault } = as(cast.saver);
-    await fillRedemptions(as(cast.keeper).vault);
-    const shares = await vault.maxRedeem(cast.saver.address);
-    if (shares === 0n) return "vault has no cash for its saver";
-    const coin = as(cast.saver).classToken(addresses.asset);
-    const before = await coin.balanceOf(cast.saver.address);
-    await send(vault.redeem(shares, cast.saver.address, cast.saver.address));
-    const assets = (await coin.balanceOf(cast.saver.address)) - before;
-    return `vault pays its saver ${dollars(assets)} for shares asked back`;
+    await fund(context, cast.saver, addresses.exchange, limitAssets);
+    await send(as(cast.saver).exchange.fill(order, signature, shares, limitAssets, cast.saver.address));
+    return `investor sells senior shares of ${dollars(shares)} to a saver for ${dollars(paidAssets)}`;
   };
 
   /** Returns whether an invoice was paid. */
@@ -220,13 +181,7 @@ export function actorsOf(
 
   return {
     async endDay(at) {
-      const keeper = as(cast.keeper);
-      await fixDay(keeper.computeIndex, cast.publishers, fleet, at - (at % DAY_SEC) - DAY_SEC);
-      const leftSec = Number(await keeper.facility(place.address).nextPaymentAt()) - at;
-      if (leftSec < 0 || leftSec >= DAY_SEC) return;
-      const { vault } = as(cast.saver);
-      const shares = ((await vault.balanceOf(cast.saver.address)) * REDEEM_BPS) / BPS;
-      await apart("the saver's redemption", send(vault.requestRedeem(shares, cast.saver.address, cast.saver.address)));
+      await fixDay(as(cast.keeper).computeIndex, cast.publishers, fleet, at - (at % DAY_SEC) - DAY_SEC);
     },
     async payRent() {
       let isPaid = false;
@@ -241,10 +196,10 @@ export function actorsOf(
       const claimed = [];
       for (const investor of cast.investors) claimed.push(await claim(investor, senior));
       claimed.push(await claim(cast.equity, residual));
-      const income = await vaultIncomeSince(paymentIndex, senior);
-      const story = [`holders claim ${claimed.map(dollars).join(" + ")}, the vault ${dollars(income)}`];
+      const story = [`holders claim ${claimed.map(dollars).join(" + ")}`];
       await apart("the appraisal", appraise());
-      for (const step of paymentIndex === 0 ? [trade, redeem, borrow] : [redeem, repay]) {
+      const firstSteps = isOlderSystem(addresses) ? [trade] : [trade, borrow];
+      for (const step of paymentIndex === 0 ? firstSteps : [repay]) {
         const told = await apart(`a holder's ${step.name}`, step());
         if (told !== undefined) story.push(told);
       }

@@ -29,7 +29,7 @@ export interface Cast {
   equity: Wallet;
   /** Lends settlement tokens against senior shares. */
   lender: Wallet;
-  /** Puts money into the income vault. */
+  /** Has a credential and no shares, until it buys some after the first payment date. */
   saver: Wallet;
   /** Sign the price of a GPU-hour for each day; hold no coins. */
   publishers: Wallet[];

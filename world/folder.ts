@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 
@@ -13,39 +13,32 @@ export interface RunFolder {
 }
 
 const PREFIX = "rackbond-run-";
+const LOCK_FILE = "owner.lock";
 
 /** Takes the given folder, which is kept between runs, or makes a temporary one, which is removed at the end. */
 export function takeFolder(path: string | undefined): RunFolder {
   if (path === undefined) sweep();
   const folder = path === undefined ? mkdtempSync(join(tmpdir(), PREFIX)) : resolve(path);
   mkdirSync(folder, { recursive: true });
-  const lockFile = join(folder, "owner.lock");
-  // Older versions know only the owner's id, which another process may have after a crash. So the lock decides.
-  const owner = existsSync(lockFile) ? undefined : ownerOf(folder);
-  if (owner !== undefined && owner !== process.pid && exists(owner))
-    throw new Error(`${folder} is in use by process ${owner}; stop it, or choose another folder with --data`);
-  const unlock = takeLock(lockFile, {
+  const unlock = takeLock(join(folder, LOCK_FILE), {
     code: "Store_InUse",
     what: `the data folder ${folder}`,
     remedy: "stop it, or choose another folder with --data",
   });
-  writeFileSync(ownerFile(folder), String(process.pid));
   return {
     path: folder,
     release() {
-      rmSync(path === undefined ? folder : ownerFile(folder), { recursive: true, force: true });
+      if (path === undefined) rmSync(folder, { recursive: true, force: true });
       unlock();
     },
   };
 }
 
-function ownerFile(folder: string): string {
-  return join(folder, "owner.pid");
-}
-
+/** The id of the process that has taken a folder. A lock's text begins with it. */
 function ownerOf(folder: string): number | undefined {
-  if (!existsSync(ownerFile(folder))) return undefined;
-  const pid = Number(readFileSync(ownerFile(folder), "utf8"));
+  const file = join(folder, LOCK_FILE);
+  if (!existsSync(file)) return undefined;
+  const pid = parseInt(readFileSync(file, "utf8"), 10);
   return Number.isInteger(pid) && pid > 0 ? pid : undefined;
 }
 
@@ -53,7 +46,7 @@ function ownerOf(folder: string): number | undefined {
 function sweep(): void {
   for (const name of readdirSync(tmpdir())) {
     const folder = join(tmpdir(), name);
-    if (!name.startsWith(PREFIX) || !existsSync(ownerFile(folder))) continue;
+    if (!name.startsWith(PREFIX)) continue;
     const owner = ownerOf(folder);
     if (owner === undefined || exists(owner)) continue;
     endEarlierRun(folder).catch(() => undefined); // it reads its file at once, and nothing needs to wait for the end

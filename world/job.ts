@@ -15,6 +15,7 @@ import {
   type LocalHost,
   type Program,
 } from "../server/local.ts";
+import { isOlderSystem } from "../server/protocol/released.ts";
 import { DAY_SEC, HOUR_SEC } from "../server/protocol/seconds.ts";
 import { openQueue } from "../server/base/queue.ts";
 import { actorsOf, type Actors } from "./actors.ts";
@@ -28,6 +29,7 @@ import type { Exporter } from "./exporter.ts";
 import { fleetOf, type FleetLot } from "./fleet.ts";
 import { takeFolder } from "./folder.ts";
 import { writeDay } from "./history.ts";
+import { describeOlderFolder } from "./olderFolder.ts";
 import type { RunOptions } from "./options.ts";
 import { SCRAPE_SEC, scrapesByHour } from "./scraping.ts";
 import { secretsOf } from "./secrets.ts";
@@ -145,6 +147,7 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
     });
     await requireContract(provider, folder.path, world.deployment.addresses.telemetry);
     replaceFileSync(deploymentFile, `${JSON.stringify(world.deployment, null, 2)}\n`, 0o644);
+    if (isOlderSystem(world.deployment.addresses)) say(describeOlderFolder("start with a new folder after --data"));
 
     const clock = followsWallClock ? startClock(await headAt(provider), wallAt) : undefined;
     const turns = openQueue();

@@ -146,7 +146,7 @@ export async function paymentReport(
         `carbon-free ${percent(r.cfeBps)}, ${r.gCO2ePerKWh} gCO2e/kWh, evidence class ${r.evidenceClassIndex}`,
     );
   }
-  return [...lines, ...(await valueLines(contracts, place))];
+  return [...lines, await describeValue(contracts, place)];
 }
 
 /** The lines of a payment's report that come before its table. */
@@ -154,16 +154,10 @@ export function headlinesOf(report: readonly string[]): string[] {
   return report.slice(0, report.indexOf(STEPS_HEAD));
 }
 
-/** The exit and entry value of the senior class, and the state of the vault that holds it. */
-async function valueLines({ valuation, vault }: Contracts, place: Deployment["facilities"][number]): Promise<string[]> {
+/** The exit and entry value of the senior class. */
+async function describeValue({ valuation }: Contracts, place: Deployment["facilities"][number]): Promise<string> {
   const { exitAssets, entryAssets, computedAt } = await valuation.classValue(place.address, 0);
-  const share = await vault.convertToAssets(10n ** (await vault.decimals()));
-  const paid = await vault.queryFilter(vault.filters.Fulfilled());
-  return [
-    `  tranche A worth ${dollars(exitAssets)} at exit, ${dollars(entryAssets)} at entry · valued ${dateText(computedAt)}`,
-    `  vault ${dollars(await vault.totalAssets())}, of it cash ${dollars(await vault.cashAssets())} · a share ` +
-      `${ratio(share, 10n ** BigInt(DECIMALS), 4)} · redeemed ${dollars(sum(paid.map(({ args }) => args.assets)))}`,
-  ];
+  return `  tranche A worth ${dollars(exitAssets)} at exit, ${dollars(entryAssets)} at entry · valued ${dateText(computedAt)}`;
 }
 
 /**

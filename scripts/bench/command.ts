@@ -73,10 +73,7 @@ export function readBenchOptions(args: string[]): BenchOptions {
       "for scale: the oracles' grace (default: 120 for each 100000 GPUs, at least 120)",
       (text) => whole(text, 1),
     )
-    .option(
-      "--beside <version>",
-      "for scale: run two of the four oracles at this older version or commit, and compare; for tabs: compare with this version, commit or built folder",
-    )
+    .option("--beside <version>", "for tabs: compare with this version, commit or built folder")
     .option("--lots <n>", "for age, month and years: the number of lots (default: 350)", between(2, MAX_REPORTED_LOTS))
     .option("--rows <texts...>", "for age: only the rows whose names contain one of these texts")
     .showHelpAfterError()

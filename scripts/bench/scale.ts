@@ -13,7 +13,6 @@ import { diceOf } from "../chaos/dice.ts";
 import { readingOf, signed, simulateFleet } from "../chaos/fleet.ts";
 import { layGround, publishIdentities, type Ground } from "../chaos/ground.ts";
 import { askChain } from "../chaos/pace.ts";
-import { buildOf } from "../compat/older.ts";
 import { ROOT } from "../packages/files.ts";
 import { ORACLE_HOST, postLine, sendAsAgents } from "./agents.ts";
 import type { BenchOptions } from "./command.ts";
@@ -31,8 +30,6 @@ const LOT_GPUS = 10_000;
 const GIB_GPUS = 250_000;
 /** Ten times the GPUs may cost twelve times as much. */
 const GROWTH = 1.2;
-/** The goal for an oracle's processor time, as a share of that of 0.3.0. */
-const SHARE_OF_OLDER = 0.6;
 /** The goal for the processor time of taking in readings, as a multiple of a bare server's. */
 const TIMES_THE_FLOOR = 2.5;
 const PATIENCE_MS = 900_000;
@@ -42,18 +39,15 @@ type Seat = Awaited<ReturnType<typeof seatOf>>;
 type Hour = Awaited<ReturnType<typeof measureHour>>;
 
 /** The rows of each size, and the growth from each size to the next. */
-export async function scaleRows(log: Log, options: Pick<BenchOptions, "gpus" | "graceSec" | "beside">): Promise<Row[]> {
-  const { gpus: sizes = [GIB_GPUS], beside } = options;
-  // Both versions work in the same hour, because a machine's speed drifts between two runs.
-  const other = beside === undefined ? ROOT : buildOf(beside);
-  const builds = [ROOT, other, ROOT, other];
+export async function scaleRows(log: Log, options: Pick<BenchOptions, "gpus" | "graceSec">): Promise<Row[]> {
+  const { gpus: sizes = [GIB_GPUS] } = options;
   const rows: Row[] = [];
   const stopped = toldToEnd().then(() => Promise.reject(new Error("the measurement was stopped")));
   let before: Hour | undefined;
   for (const gpus of sizes.toSorted((a, b) => a - b)) {
     const graceSec = options.graceSec ?? Math.max(120, (120 * gpus) / 100_000);
     const closing = openClosing();
-    const hour = await Promise.race([measureHour(gpus, graceSec, builds, closing, log), stopped]).finally(() =>
+    const hour = await Promise.race([measureHour(gpus, graceSec, closing, log), stopped]).finally(() =>
       closing.close(),
     );
     log(JSON.stringify(hour));
@@ -64,16 +58,6 @@ export async function scaleRows(log: Log, options: Pick<BenchOptions, "gpus" | "
     add("not counted", "GPUs", gpus - hour.countedGpus, 0);
     add("memory of an oracle", "MiB", hour.peakMiB, 1024 * Math.max(1, gpus / GIB_GPUS));
     add("intake beside its floor", "times", tenths(hour.ingestCpuSec / hour.floorCpuSec), TIMES_THE_FLOOR);
-    if (beside !== undefined) {
-      // The proposer has other work than the rest, so the higher figure of each version is compared.
-      const ratioOf = (name: "cpuSec" | "peakMiB") => {
-        const most = (isOlder: boolean) =>
-          Math.max(...hour.oracles.filter((one) => one.isOlder === isOlder).map((one) => one[name]));
-        return most(false) / most(true);
-      };
-      add(`processor time beside ${beside}`, "times", ratioOf("cpuSec"), SHARE_OF_OLDER);
-      add(`memory beside ${beside}`, "times", ratioOf("peakMiB"), 1);
-    }
     if (before !== undefined) {
       const most = (GROWTH * gpus) / before.gpus;
       add("growth of processor time", "times", hour.cpuSec / before.cpuSec, most);
@@ -84,14 +68,10 @@ export async function scaleRows(log: Log, options: Pick<BenchOptions, "gpus" | "
   return rows;
 }
 
-async function measureHour(gpus: number, graceSec: number, builds: readonly string[], closing: Closing, log: Log) {
-  const { ground, lines } = await layFleet(
-    gpus,
-    builds.some((build) => build !== ROOT),
-    closing,
-  );
+async function measureHour(gpus: number, graceSec: number, closing: Closing, log: Log) {
+  const { ground, lines } = await layFleet(gpus, closing);
   log(`${lines.length} hosts are registered`);
-  const seats = await Promise.all(builds.map(seatOf));
+  const seats = await Promise.all(ground.reportKeys.map(seatOf));
   const ports = seats.map(({ port }) => port);
   const oracles = seats.map((_, index) => startOracle(ground, index, seats, graceSec, closing));
   await Promise.all(oracles.map(({ ready }) => ready(undefined, PATIENCE_MS)));
@@ -129,12 +109,10 @@ async function measureHour(gpus: number, graceSec: number, builds: readonly stri
     oracles.map((_, index) => ground.postgres.run(index, "select quorum -> 0 ->> 'round' as round from decisions")),
   );
   const used = usedSec().map((endSec, index) => ({
-    isOlder: builds[index] !== ROOT,
     ingestCpuSec: tenths(sentSec[index]! - idleSec[index]!),
     cpuSec: tenths(endSec - idleSec[index]!),
     peakMiB: peakMiBOf(oracles[index]!.child.pid!),
   }));
-  const own = used.filter(({ isOlder }) => !isOlder);
   return {
     gpus,
     graceSec,
@@ -143,9 +121,9 @@ async function measureHour(gpus: number, graceSec: number, builds: readonly stri
     round: Math.max(...decisions.flat().map(({ round }) => Number(round))),
     countedGpus: Math.min(...counted),
     notedAfterSec: (Date.now() - cutOffMs) / 1000,
-    ingestCpuSec: tenths(meanOf(own.map(({ ingestCpuSec }) => ingestCpuSec))),
-    cpuSec: tenths(meanOf(own.map(({ cpuSec }) => cpuSec))),
-    peakMiB: Math.max(...own.map(({ peakMiB }) => peakMiB)),
+    ingestCpuSec: tenths(meanOf(used.map(({ ingestCpuSec }) => ingestCpuSec))),
+    cpuSec: tenths(meanOf(used.map(({ cpuSec }) => cpuSec))),
+    peakMiB: Math.max(...used.map(({ peakMiB }) => peakMiB)),
     oracles: used,
     floorCpuSec: tenths(lines.length * (await floorSecOf(ground.postgres.urlOf(0, ground.postgres.port), BOARDS))),
   };
@@ -154,21 +132,17 @@ async function measureHour(gpus: number, graceSec: number, builds: readonly stri
 const meanOf = (values: readonly number[]) => values.reduce((sum, value) => sum + value, 0) / values.length;
 const tenths = (value: number) => Number(value.toFixed(1));
 
-/** An oracle's build and ports. Peers reach an older version at its public port. */
-async function seatOf(build: string) {
-  return { build, port: await freePort(), peerPort: build === ROOT ? await freePort() : undefined };
+/** An oracle's ports. */
+async function seatOf() {
+  return { port: await freePort(), peerPort: await freePort() };
 }
 
 /** Registers a fleet, publishes its identities as files, and signs its first hour. */
-async function layFleet(
-  gpus: number,
-  isOlder: boolean,
-  closing: Closing,
-): Promise<{ ground: Ground; lines: string[] }> {
+async function layFleet(gpus: number, closing: Closing): Promise<{ ground: Ground; lines: string[] }> {
   const folder = mkdtempSync(join(tmpdir(), "rackbond-scale-"));
   closing.add(() => rmSync(folder, { recursive: true, force: true }));
   const fleet = simulateFleet(SEED, gpus / LOT_GPUS, LOT_GPUS / BOARDS, BOARDS);
-  const ground = await layGround(folder, SEED, fleet, isOlder);
+  const ground = await layGround(folder, SEED, fleet);
   closing.add(() => ground.close());
   const { deployment, startEpoch } = ground;
   writeFileSync(ground.deploymentFile, JSON.stringify({ ...deployment, identities: [] }));
@@ -182,7 +156,7 @@ async function layFleet(
 }
 
 function startOracle(ground: Ground, index: number, seats: readonly Seat[], graceSec: number, closing: Closing) {
-  const { build, port, peerPort } = seats[index]!;
+  const { port, peerPort } = seats[index]!;
   const data = join(ground.folder, `oracle${index}`);
   cpSync(join(ground.folder, "files"), join(data, "files"), { recursive: true });
   const variables = {
@@ -192,17 +166,14 @@ function startOracle(ground: Ground, index: number, seats: readonly Seat[], grac
     RACKBOND_RPC_URL: ground.chain.url,
     RACKBOND_REPORT_KEY: `plain:${ground.reportKeys[index]!.privateKey}`,
     RACKBOND_GAS_KEY: `plain:${ground.gasKeys[index]!.privateKey}`,
-    RACKBOND_PEERS: seats
-      .map((seat) => `http://${ORACLE_HOST}:${build === ROOT ? (seat.peerPort ?? seat.port) : seat.port}`)
-      .join(","),
+    RACKBOND_PEERS: seats.map((seat) => `http://${ORACLE_HOST}:${seat.peerPort}`).join(","),
     RACKBOND_DATA: data,
     DATABASE_URL: ground.postgres.urlOf(index, ground.postgres.port),
     RACKBOND_HOST: ORACLE_HOST,
     RACKBOND_PORT: String(port),
-    RACKBOND_PEER_PORT: peerPort?.toString(),
-    RACKBOND_PEER_RELAY: build === ROOT && seats.some((seat) => seat.build !== ROOT) ? "on" : undefined,
+    RACKBOND_PEER_PORT: String(peerPort),
   };
-  const oracle = launch([process.execPath, join(build, PROGRAM), "oracle"], { variables });
+  const oracle = launch([process.execPath, join(ROOT, PROGRAM), "oracle"], { variables });
   oracle.child.stderr!.pipe(process.stderr);
   closing.add(() => oracle.stop("SIGKILL"));
   return oracle;

@@ -21,7 +21,6 @@ import { askChain } from "./pace.ts";
 import { startChain, type LocalChain } from "../../world/chain.ts";
 import { directBuilder } from "../../server/deploy/builder.ts";
 import { buildSystem } from "../../server/deploy/deploy.ts";
-import { toOlderBuilder } from "../../server/deploy/olderCode.ts";
 import type { SimLot } from "./fleet.ts";
 
 /**
@@ -76,13 +75,7 @@ export async function publishIdentities(folder: string, fleet: readonly SimLot[]
   }
 }
 
-/** With `isOlder` it is a deployment of 0.9.0, because the oracles up to that version refuse a later one. */
-export async function layGround(
-  folder: string,
-  seed: string,
-  fleet: readonly SimLot[],
-  isOlder = false,
-): Promise<Ground> {
+export async function layGround(folder: string, seed: string, fleet: readonly SimLot[]): Promise<Ground> {
   mkdirSync(folder, { recursive: true });
   const closing = openClosing();
   const close = () => closing.close();
@@ -99,7 +92,7 @@ export async function layGround(
     const reportKeys = wallets("report").sort((a, b) => (BigInt(a.address) < BigInt(b.address) ? -1 : 1));
     const gasKeys = wallets("gas");
     const [deployment, postgres] = await Promise.all([
-      build(chain, seed, fleet, { reportKeys, gasKeys, startEpoch, genesisAt }, isOlder),
+      build(chain, seed, fleet, { reportKeys, gasKeys, startEpoch, genesisAt }),
       seatPostgres(join(folder, "postgres"), closing),
     ]);
     const deploymentFile = join(folder, "deployment.json");
@@ -123,13 +116,7 @@ interface Keys {
 }
 
 /** Deploys the contracts with the real deploy script, then registers and attests the fleet. */
-async function build(
-  chain: LocalChain,
-  seed: string,
-  fleet: readonly SimLot[],
-  keys: Keys,
-  isOlder: boolean,
-): Promise<Deployment> {
+async function build(chain: LocalChain, seed: string, fleet: readonly SimLot[], keys: Keys): Promise<Deployment> {
   const provider = await connectChain(chain.url, chain.chainId);
   try {
     const cast = castOf(seed, 0);
@@ -137,7 +124,7 @@ async function build(
       await askChain(chain.url, "hardhat_setBalance", [address, `0x${COINS.toString(16)}`]);
     }
     const builder = await directBuilder(cast.admin.connect(provider));
-    const addresses = await buildSystem(isOlder ? toOlderBuilder(builder) : builder, {
+    const addresses = await buildSystem(builder, {
       auditor: cast.auditor.address,
       startEpoch: keys.startEpoch,
       oracles: keys.reportKeys.map(({ address }) => address),
@@ -165,7 +152,7 @@ async function build(
       });
     }
     return {
-      id: isOlder ? uuidOf(seed) : toDeploymentId(uuidOf(seed)),
+      id: toDeploymentId(uuidOf(seed)),
       chainId: chain.chainId,
       startBlock: 0,
       addresses,

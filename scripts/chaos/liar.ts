@@ -81,7 +81,7 @@ const signToken = tokenSigner(ballots, (preimage) =>
   Promise.resolve(wallet.signingKey.sign(keccakHex(preimage)).compactSerialized as Hex),
 );
 
-/** Asks an oracle as the signer that this program is. An older oracle has no challenge. */
+/** Asks an oracle as the signer that this program is. */
 async function ask(url: string, path: string, body?: unknown): Promise<Response> {
   const signal = AbortSignal.timeout(2_000);
   const { challenge } = (await (await fetch(`${url}/peer/v1/challenge`, { signal })).json()) as { challenge?: Hex };

@@ -37,11 +37,6 @@ export interface OraclesOptions {
   /** Sees the bytes that oracles send each other. */
   readonly tap: (from: number, to: number) => Tap;
   readonly chooseByte: (length: number) => number;
-  /**
-   * The build of an older version, which then runs as oracles 0 and 2. Oracle 1 has only that version's settings, and
-   * oracle 3 a peer port with the relay on.
-   */
-  readonly older?: string | undefined;
 }
 
 const PROJECT = join(import.meta.dirname, "../..");
@@ -57,20 +52,16 @@ interface Seat {
 }
 
 /** Opens the wires; no process is started yet. */
-export async function seatOracles({ ground, settings, tap, chooseByte, older }: OraclesOptions): Promise<Oracles> {
+export async function seatOracles({ ground, settings, tap, chooseByte }: OraclesOptions): Promise<Oracles> {
   const { reportKeys, gasKeys, postgres, chain, folder, deploymentFile } = ground;
   const indices = reportKeys.map((_, index) => index);
   const ports = await Promise.all(indices.map(() => freePort()));
-  const isOlder = (index: number) => older !== undefined && index % 2 === 0;
-  const peerPorts = await Promise.all(
-    indices.map(async (index) => (older === undefined || index === 3 ? await freePort() : undefined)),
-  );
-  const portBetween = (from: number, to: number) => (isOlder(from) ? undefined : peerPorts[to]) ?? ports[to]!;
+  const peerPorts = await Promise.all(indices.map(() => freePort()));
   const chainPort = Number(new URL(chain.url).port);
   const chains = await Promise.all(indices.map(() => openWire({ port: chainPort, chooseByte })));
   const databases = await Promise.all(indices.map(() => openWire({ port: postgres.port })));
   const openPeer = async (from: number, to: number) =>
-    from === to ? undefined : await openWire({ port: portBetween(from, to), chooseByte, tap: tap(from, to) });
+    from === to ? undefined : await openWire({ port: peerPorts[to]!, chooseByte, tap: tap(from, to) });
   const peers = await Promise.all(indices.map((from) => Promise.all(indices.map((to) => openPeer(from, to)))));
   const urls = ports.map((port) => `http://127.0.0.1:${port}`);
   const folders = indices.map((index) => join(folder, `oracle${index}`));
@@ -78,7 +69,7 @@ export async function seatOracles({ ground, settings, tap, chooseByte, older }: 
   let isClosed = false;
 
   const seats = indices.map((index): Seat => {
-    const through = (wire: Wire | undefined) => `http://127.0.0.1:${wire?.port ?? portBetween(index, index)}`;
+    const through = (wire: Wire | undefined) => `http://127.0.0.1:${wire?.port ?? peerPorts[index]!}`;
     mkdirSync(folders[index]!, { recursive: true });
     return {
       running: undefined,
@@ -95,10 +86,8 @@ export async function seatOracles({ ground, settings, tap, chooseByte, older }: 
         DATABASE_URL: postgres.urlOf(index, databases[index]!.port),
         RACKBOND_HOST: "127.0.0.1",
         RACKBOND_PORT: String(ports[index]),
-        ...(peerPorts[index] !== undefined && {
-          RACKBOND_PEER_PORT: String(peerPorts[index]),
-          RACKBOND_PEER_RELAY: older === undefined ? "off" : "on",
-        }),
+        RACKBOND_PEER_PORT: String(peerPorts[index]),
+        RACKBOND_PEER_RELAY: "off",
       },
     };
   });
@@ -107,7 +96,7 @@ export async function seatOracles({ ground, settings, tap, chooseByte, older }: 
     const seat = seats[index]!;
     const { script, clockOffsetSec = 0 } = seat.overrides;
     const running = launch([process.execPath, ...(script === undefined ? [RACKBOND, "oracle"] : [script])], {
-      folder: isOlder(index) ? older : PROJECT,
+      folder: PROJECT,
       variables: { ...seat.env, RACKBOND_CLOCK_OFFSET_SEC: String(clockOffsetSec), CHAOS_ORACLE: String(index) },
       logFile: join(folder, `oracle${index}.log`),
     });

@@ -28,8 +28,6 @@ export interface ChaosOptions {
   readonly nodesPerLot: number;
   readonly folder: string;
   readonly log: (text: string) => void;
-  /** The build of an older version that two of the oracles run. */
-  readonly older?: string | undefined;
   /** Multiplies the time of blocks and rounds, and the time limits. */
   readonly slowFactor: number;
   /** Ends the run early. */
@@ -88,7 +86,7 @@ export async function runChaos<T>(options: ChaosOptions, judge: (aftermath: Afte
   const closing = openClosing();
   try {
     const fleet = simulateFleet(seed, options.lotCount, options.nodesPerLot);
-    const ground = await layGround(folder, seed, fleet, options.older !== undefined);
+    const ground = await layGround(folder, seed, fleet);
     closing.add(() => ground.close());
     const { deployment, chain, startEpoch } = ground;
     const provider = await connectChain(chain.url, chain.chainId);
@@ -105,7 +103,6 @@ export async function runChaos<T>(options: ChaosOptions, judge: (aftermath: Afte
       settings: settingsOf(options.slowFactor),
       tap: signatures.tap,
       chooseByte,
-      older: options.older,
     });
     closing.add(() => oracles.close());
     for (const oracle of oracles.urls.keys()) oracles.start(oracle);

@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { expect } from "chai";
-import { id } from "ethers";
 
 import { ROOT, put, fileText } from "../../scripts/packages/files.ts";
 import { buildPlatform } from "../../scripts/packages/platform.ts";
@@ -49,16 +48,15 @@ describe("the build of the package rackbond", () => {
     expect(stdout.trim(), stderr).to.equal('{"status":"Optimal","values":{"x":3}}');
   });
 
-  it("has the code of 0.9.0, with which `deploy verify` compares an older deployment", () => {
+  it("reads the events of an older deployment", () => {
     const cwd = join(folder, "built");
-    const script = `import { withOlderCode } from "./server/deploy/olderCode.js";
-      import { Gate__factory } from "./types/factories/compliance/Gate__factory.js";
-      console.log(withOlderCode(Gate__factory.bytecode));`;
+    const script = `import { releasedInterfaces } from "./server/protocol/contracts.js";
+      console.log(releasedInterfaces().valuation.hasEvent("Held"));`;
     put(cwd, "older.js", script);
     symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"));
     const { stdout, stderr } = spawnSync(process.execPath, ["older.js"], { cwd, encoding: "utf8" });
     rmSync(join(folder, "node_modules"));
-    expect(fileText("test/vectors/olderBytecode.txt"), stderr).to.contain(`:Gate ${id(stdout.trim())}`);
+    expect(stdout.trim(), stderr).to.equal("true");
   });
 
   it("gives out the provider's hook, which can be run, with its units", () => {

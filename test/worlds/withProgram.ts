@@ -16,6 +16,7 @@ import {
 import { signReading } from "../../server/attestation/nodekey.ts";
 import { startProgram, type Program } from "../../server/local.ts";
 import { startLeased } from "./leased.ts";
+import type { Release } from "./older.ts";
 import { storeIn } from "./database.ts";
 
 // The world "leased" for the whole local program: two lots, each of one host with two GPUs.
@@ -42,7 +43,7 @@ export async function startWorld(
     startEpoch?: bigint;
     isListed?: boolean;
     isPurchase?: boolean;
-    isOlder?: boolean;
+    release?: Release;
     covenants?: object;
     callableAt?: number;
     callPricesWad?: readonly bigint[];
@@ -72,7 +73,7 @@ export async function startWorld(
     startEpoch: given.startEpoch,
     isListed: given.isListed,
     isPurchase: given.isPurchase,
-    isOlder: given.isOlder,
+    release: given.release,
     covenants: given.covenants,
     callableAt: given.callableAt,
     callPricesWad: given.callPricesWad,

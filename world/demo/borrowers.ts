@@ -2,16 +2,16 @@ import type { Wallet } from "ethers";
 
 import { owedAssets, PRICE_SCALE } from "../../server/model/market.ts";
 import { min } from "../../server/protocol/bigints.ts";
-import { answerOr, answerOrRefusal, send } from "../../server/protocol/contracts.ts";
+import { answerOrRefusal, send } from "../../server/protocol/contracts.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
-import { BPS, DAY_SEC, RAY, YEAR_SEC } from "../../server/protocol/units.ts";
+import { BPS, DAY_SEC } from "../../server/protocol/units.ts";
 import { headAt } from "../blockTime.ts";
 import { fund } from "../seed.ts";
 import type { Scene } from "./scene.ts";
 import { enrolTrader } from "./traders.ts";
 
 // The simulated users of the lending market. Borrowers keep loans open, and the lender leaves only as much in the
-// market as all loans need. A world from before 0.4.0 has an adaptive rate, which falls while less than 90 % is lent.
+// market as all loans need. On an older deployment the borrowers only repay.
 
 /** Each borrower's debt as a part of its collateral's value. */
 const LOAN_BPS = [4_500n, 5_500n];
@@ -27,7 +27,7 @@ export async function borrowAndLend(scene: Scene): Promise<void> {
   const price = await answerOrRefusal(scene.as(scene.cast.lender).classPrice(marketOf(scene).oracle).price());
   if (!(price instanceof Refusal))
     for (const [place, wallet] of scene.cast.borrowers.entries()) await keepLoan(scene, wallet, place, price);
-  await keepSupply(scene, 0n);
+  if (scene.takesNewBusiness) await keepSupply(scene, 0n);
 }
 
 function marketOf({ deployment }: Scene) {
@@ -39,7 +39,7 @@ async function keepLoan(scene: Scene, wallet: Wallet, place: number, price: bigi
   const { address } = wallet;
   const { markets } = scene.as(wallet);
   let position = await markets.position(market.id, address);
-  if (position.collateralShares === 0n) {
+  if (position.collateralShares === 0n && scene.takesNewBusiness) {
     await enrolTrader(scene, wallet, `Simulated Borrower ${place + 1}`, scene.addresses.markets);
     const holder = scene.cast.investors[0]!;
     const token = scene.as(holder).classToken(market.collateralToken);
@@ -51,30 +51,22 @@ async function keepLoan(scene: Scene, wallet: Wallet, place: number, price: bigi
   }
   const wantedAssets = (position.collateralShares * price * LOAN_BPS[place]!) / (PRICE_SCALE * BPS);
   const moreAssets = wantedAssets - owedAssets(await markets.market(market.id), position.borrowShares);
-  if (moreAssets > wantedAssets / LOAN_PARTS) {
+  if (moreAssets > wantedAssets / LOAN_PARTS && scene.takesNewBusiness) {
     await keepSupply(scene, moreAssets);
     await send(markets.borrow(market, moreAssets, 0n, address, address));
   } else if (-moreAssets > wantedAssets / LOAN_PARTS) await send(markets.repay(market, -moreAssets, 0n, address, "0x"));
 }
 
-/** The utilization that holds an adaptive rate of 3 to 8 % a year, or leads back to it. */
-function utilizationBpsFor(rateBps: bigint): bigint {
-  if (rateBps < 300n) return 9_700n;
-  return rateBps > 800n ? 8_000n : 9_000n;
-}
-
-/** Without loans the lender takes all out, because the rate of an empty market stays as it is. */
+/** Without loans the lender takes all out. */
 async function keepSupply(scene: Scene, comingAssets: bigint): Promise<void> {
   const market = marketOf(scene);
   const { lender } = scene.cast;
-  const { markets, released } = scene.as(lender);
-  const [totals, { supplyShares }, rateRay] = await Promise.all([
+  const { markets } = scene.as(lender);
+  const [totals, { supplyShares }] = await Promise.all([
     markets.market(market.id),
     markets.position(market.id, lender.address),
-    released && answerOr(released.rateModel(market.irm).rateAtTargetPerSecondRay(market.id), undefined),
   ]);
-  const utilizationBps = rateRay === undefined ? KINK_BPS : utilizationBpsFor((rateRay * YEAR_SEC * BPS) / RAY);
-  const wantedAssets = ((totals.totalBorrowAssets + comingAssets) * BPS) / utilizationBps;
+  const wantedAssets = ((totals.totalBorrowAssets + comingAssets) * BPS) / KINK_BPS;
   const moreAssets = wantedAssets - totals.totalSupplyAssets;
   if (moreAssets > wantedAssets / SUPPLY_PARTS) {
     await fund(scene, lender, scene.addresses.markets, moreAssets);
@@ -83,7 +75,7 @@ async function keepSupply(scene: Scene, comingAssets: bigint): Promise<void> {
     const shares = min(supplyShares, (-moreAssets * totals.totalSupplyShares) / totals.totalSupplyAssets);
     await send(markets.withdraw(market, 0n, shares, lender.address, lender.address));
   } else if (totals.totalBorrowAssets > 0n && BigInt(await headAt(scene.provider)) > totals.lastUpdateAt + DAY_SEC) {
-    // The stored rate moves only when interest is booked.
+    // The market's stored totals grow only when interest is booked.
     await send(markets.accrueInterest(market));
   }
 }

@@ -1,11 +1,10 @@
 import { id, ZeroAddress } from "ethers";
 
 import { withMachine } from "../../server/protocol/compute/machine.ts";
-import { answerOr, INTERFACES, send } from "../../server/protocol/contracts.ts";
+import { interfacesOf, send } from "../../server/protocol/contracts.ts";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 import { headAt } from "../blockTime.ts";
 import { COUNTRY } from "../facility.ts";
-import { fund } from "../seed.ts";
 import { HOST_GPU_COUNT, type Bastion } from "./bastion.ts";
 import type { SeenLot } from "./lots.ts";
 import type { Scene } from "./scene.ts";
@@ -30,10 +29,13 @@ const MACHINE = { cpu: "28 cores (simulated)", memory: "512 GB", disk: "7 TB NVM
 /** Power costs $45 a MWh, and $90 in the late afternoon of Texas. */
 const CENTS_PER_MWH = Array.from({ length: 24 }, (_, hour) => (hour >= 21 ? 9_000 : 4_500));
 
-/** Whether the world's market can have hosted series. A folder of an older version keeps its older market. */
-export async function canHost({ as, cast }: Scene): Promise<boolean> {
+/** Whether a lot has hosted series, or will get some. */
+export async function needsBastion({ as, cast, takesNewBusiness }: Scene, { lotId }: SeenLot): Promise<boolean> {
+  if (takesNewBusiness) return true;
   const { compute } = as(cast.operator);
-  return compute !== undefined && (await answerOr(compute.burnedAssets(0), undefined)) !== undefined;
+  if (compute === undefined) return false;
+  const last = (await compute.queryFilter(compute.filters.SeriesIssued(undefined, lotId))).at(-1);
+  return last !== undefined && (await compute.queryFilter(compute.filters.BastionSet(last.args.seriesId))).length > 0;
 }
 
 /** Gives a lot's hosted series this run's bastion. Each start of the sshd has another port and key. */
@@ -51,10 +53,9 @@ export async function moveBastion(scene: Scene, { lotId }: SeenLot, { endpoint, 
 }
 
 /** Issues the next series on a lot, if the last one ends soon. */
-export async function offerHours(scene: Scene, { lotId, gpuCount }: SeenLot, bastion?: Bastion): Promise<void> {
+export async function offerHours(scene: Scene, { lotId, gpuCount }: SeenLot, bastion: Bastion): Promise<void> {
   const { cast, addresses, model } = scene;
-  const { compute } = scene.as(cast.operator);
-  if (compute === undefined) return;
+  const compute = scene.as(cast.operator).compute!;
   const nowAt = Math.max(scene.startAt, await headAt(scene.provider));
   const issued = await compute.queryFilter(compute.filters.SeriesIssued(undefined, lotId));
   const lastUntilAt = Number(issued.at(-1)?.args.terms.untilAt ?? 0n);
@@ -78,27 +79,15 @@ export async function offerHours(scene: Scene, { lotId, gpuCount }: SeenLot, bas
     forward: { gpuCount: 0, closesAt: 0 },
   };
   const floor = { minAssets: listAssets, centsPerMWh: CENTS_PER_MWH };
-  if (bastion !== undefined) {
-    const named = { endpoint: bastion.endpoint, hostKey: withMachine(bastion.hostKey, MACHINE), daemon: ZeroAddress };
-    await send(
-      compute.issueHosted(terms, floor, 0, {
-        hostGpuCount: HOST_GPU_COUNT,
-        hasBuyerList: false,
-        bastion: named,
-        buyers: [],
-      }),
-    );
-    return;
-  }
-  // An older market bonds spot sales. This covers all hours at the highest price.
-  const bondAssets = terms.pricing.capAssets * gpuCount * BigInt(WINDOW_SEC / HOUR_SEC);
-  await fund(scene, cast.operator, await compute.getAddress(), bondAssets);
-  await send(compute.issue(terms, floor, bondAssets));
+  const named = { endpoint: bastion.endpoint, hostKey: withMachine(bastion.hostKey, MACHINE), daemon: ZeroAddress };
+  const hosting = { hostGpuCount: HOST_GPU_COUNT, hasBuyerList: false, bastion: named, buyers: [] };
+  await send(compute.issueHosted(terms, floor, 0, hosting));
 }
 
 /** Returns a function that says whether anybody has used hours or placed a standing order so far. */
 export function watchBuyers({ provider, addresses }: Scene): () => Promise<boolean> {
-  const topics = [(["Allocated", "OrderPlaced"] as const).map((name) => INTERFACES.compute.getEvent(name).topicHash)];
+  const { compute } = interfacesOf(addresses);
+  const topics = [(["Allocated", "OrderPlaced"] as const).map((name) => compute.getEvent(name).topicHash)];
   let [fromBlock, isSeen] = [0, false];
   return async () => {
     if (isSeen || addresses.compute === undefined) return isSeen;

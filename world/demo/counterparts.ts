@@ -2,7 +2,7 @@ import { ZeroAddress, id, type Wallet } from "ethers";
 
 import { advanceNow, lenderNamed } from "../../server/actions/operator/lenders.ts";
 import type { LeaseDraft } from "../../server/protocol/leasing/drafts.ts";
-import { answerOr, answerOrRefusal, send } from "../../server/protocol/contracts.ts";
+import { answerOrRefusal, send } from "../../server/protocol/contracts.ts";
 import { openingAssets, signTerms } from "../../server/protocol/leaseTerms.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
 import { YEAR_SEC } from "../../server/protocol/seconds.ts";
@@ -24,11 +24,13 @@ const EVIDENCE_CLASS = 2n;
 const MAX_RENT_FACTOR = 3n;
 const MAINTENANCE_HOUR_COUNT = 48n;
 
-/** The auditor attests a lot whose identities are published. It checks nothing. */
+/** The auditor attests a lot whose identities are published; on an older deployment, only again. It checks nothing. */
 export async function attest(scene: Scene, lot: SeenLot): Promise<boolean> {
   const { lotId, siteId, identityRoot, evidenceClass } = lot;
   if (evidenceClass >= EVIDENCE_CLASS || !(await scene.api.hasIdentities(identityRoot))) return false;
   const { registry } = scene.as(scene.cast.auditor);
+  if (!scene.takesNewBusiness && (await registry.queryFilter(registry.filters.Attested(lotId))).length === 0)
+    return false;
   const seen = { identityRoot, siteId, changeCount: await registry.changeCount(lotId) };
   const expiresAt = (await headAt(scene.provider)) + 10 * YEAR_SEC;
   await send(registry.attestSeen(lotId, EVIDENCE_CLASS, expiresAt, id("simulated inventory"), seen));
@@ -42,8 +44,8 @@ export async function draw(scene: Scene, { lotId, operator, costAssets }: SeenLo
   if ((await own.registry.lienOfferedTo(lotId)) !== funding) return;
   const facility = own.facility(funding);
   const shareAssets = (costAssets * BigInt(FUNDING_ADVANCE_BPS)) / BPS;
-  // A lot that is not new gets no more than its book value, which falls until the draw. A kept world may be older.
-  const bookAssets = ((await answerOr(own.valuation.bookAssets(lotId), costAssets)) * 999n) / 1_000n;
+  // A lot that is not new gets no more than its book value, which falls until the draw.
+  const bookAssets = ((await own.valuation.bookAssets(lotId)) * 999n) / 1_000n;
   const advanceAssets = shareAssets < bookAssets ? shareAssets : bookAssets;
   const escrowAssets = await facility.escrowAssets();
   // One lot takes half of what is left at most, so that the next visitor finds money too.
@@ -54,7 +56,7 @@ export async function draw(scene: Scene, { lotId, operator, costAssets }: SeenLo
     await scene.note({ kind: "NotDrawn", lotId, code: breach.code });
     return;
   }
-  if ((await answerOr(facility.bonds(), ZeroAddress)) !== ZeroAddress) await fillBond(scene, lotId);
+  await fillBond(scene, lotId);
   const refusal = await answerOrRefusal(facility.draw.staticCall(lotId, assets));
   if (refusal instanceof Refusal) {
     await scene.note({ kind: "NotDrawn", lotId, code: refusal.code });
@@ -93,6 +95,8 @@ export async function signDrafts(scene: Scene): Promise<void> {
     await readyOpenings(scene, lessee, openingsAssets);
     for (const { draftId, terms } of items.filter(({ state }) => state === "Drafted")) {
       const lotId = BigInt(terms.lotId);
+      // A lease of a pledged lot serves a running deal.
+      if (!scene.takesNewBusiness && (await registry.lienHolder(lotId)) === ZeroAddress) continue;
       const { gpuCount, modelId } = await registry.lot(lotId);
       const model = [scene.model, ...GPU_MODELS].find(({ name }) => id(name) === modelId) ?? scene.model;
       const maxAssets = MAX_RENT_FACTOR * monthlyRentOf({ model, gpuCount: Number(gpuCount) });

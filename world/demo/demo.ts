@@ -5,10 +5,10 @@ import { timedFetch } from "../../server/protocol/timedFetch.ts";
 import type { DemoContext, DemoNote, RelayAnswer } from "../../server/schemas/demo.ts";
 import { contractsAt } from "../../server/protocol/contracts.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
+import { isOlderSystem } from "../../server/protocol/released.ts";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 import { messageOf } from "../../server/base/failure.ts";
 import type { Queue } from "../../server/base/queue.ts";
-import { fillRedemptions } from "../actors.ts";
 import { headAt } from "../blockTime.ts";
 import type { GpuModel } from "../catalogue.ts";
 import type { WorldClock } from "../clock.ts";
@@ -18,7 +18,7 @@ import type { World } from "../world.ts";
 import { openPartiesApi } from "./api.ts";
 import { openBastion, type Bastion } from "./bastion.ts";
 import { borrowAndLend } from "./borrowers.ts";
-import { canHost, moveBastion, offerHours, watchBuyers } from "./compute.ts";
+import { moveBastion, needsBastion, offerHours, watchBuyers } from "./compute.ts";
 import { agreeMaintenance, attest, draw, signDrafts, startFunding } from "./counterparts.ts";
 import { deal } from "./dealer.ts";
 import { equip } from "./faucet.ts";
@@ -78,6 +78,7 @@ export function openDemo(options: DemoOptions): RunningDemo {
     string,
     string,
   ];
+  const takesNewBusiness = !isOlderSystem(deployment.addresses);
   let notes: DemoNote[] = [];
   let ownLotIds: bigint[] = [];
   let bastion: Bastion | undefined;
@@ -91,6 +92,7 @@ export function openDemo(options: DemoOptions): RunningDemo {
     provider,
     addresses: deployment.addresses,
     deployment,
+    takesNewBusiness,
     facilities: { performing, raising, funding },
     api: openPartiesApi(() => program().apiUrl),
     as: (wallet) => contractsAt(deployment.addresses, wallet.connect(provider)),
@@ -104,9 +106,13 @@ export function openDemo(options: DemoOptions): RunningDemo {
     },
   };
 
-  /** Lets the simulated operator have so many lots of the demo. */
+  /** Lets the simulated operator have so many lots of the demo. On an older deployment it keeps those it has. */
   const keepOwnLots = async (count: number) => {
     if (ownLotIds.length >= count) return;
+    if (!takesNewBusiness) {
+      ownLotIds = await lots.ownLotIds(scene);
+      return;
+    }
     const registeredCount = (await lots.ownLotIds(scene)).length;
     for (let place = registeredCount; place < count; place++) await lots.registerOwn(scene, place);
     const lotIds = await lots.ownLotIds(scene);
@@ -118,15 +124,16 @@ export function openDemo(options: DemoOptions): RunningDemo {
     const { lotId } = lot;
     if (lotId === ownLotIds[0]) {
       await attest(scene, lot);
-      if (bastion === undefined && (await canHost(scene))) {
+      if (bastion === undefined && (await needsBastion(scene, lot))) {
         bastion = await openBastion(scene, deployment, lot, options.say);
         await moveBastion(scene, lot, bastion);
       }
-      await offerHours(scene, lot, bastion);
+      if (!takesNewBusiness) return;
+      await offerHours(scene, lot, bastion!);
       await offerPower(scene, lot);
     } else if (lot.operator !== cast.operator.address) {
       if (await attest(scene, lot)) await scene.note({ kind: "Attested", lotId });
-      await draw(scene, lot);
+      if (takesNewBusiness) await draw(scene, lot);
       await agreeMaintenance(scene, lot);
     }
   };
@@ -181,9 +188,11 @@ export function openDemo(options: DemoOptions): RunningDemo {
     await scene.follow();
     for (const application of await applicationsOf(scene))
       if (!isLeftToStaff(scene, application)) await apart(answerApplication(scene, application));
-    for (const act of [signDrafts, signCredentials, publishProspectus]) await apart(act(scene));
-    await apart(answerLessees(scene, leftOut("a visitor's lease")));
-    await apart(fillRedemptions(scene.as(cast.usher).vault));
+    for (const act of [signDrafts, signCredentials]) await apart(act(scene));
+    if (takesNewBusiness) {
+      await apart(publishProspectus(scene));
+      await apart(answerLessees(scene, leftOut("a visitor's lease")));
+    }
     await borrowAndLend(scene).catch(leftOut("a turn of the borrowers"));
     // While days race by, a quote would end before anybody could take it.
     if (clock?.isDue(openHourEndAt() + DAY_SEC) !== true) await deal(scene).catch(leftOut("a turn of the dealer"));
@@ -212,7 +221,7 @@ export function openDemo(options: DemoOptions): RunningDemo {
     async state() {
       const nowAt = await headAt(provider);
       const driven = { pace: "Driven", nowAt: String(nowAt), untilAt: String(nowAt), aheadSec: 0 } as const;
-      const waitingLotId = ownLotIds.slice(1).at(-1);
+      const waitingLotId = takesNewBusiness ? ownLotIds.slice(1).at(-1) : undefined;
       return {
         ...scene.facilities,
         time: clock?.describe(nowAt, openHourEndAt()) ?? driven,
@@ -227,10 +236,10 @@ export function openDemo(options: DemoOptions): RunningDemo {
     admit: (address, role) =>
       turns.run(async () => {
         await equip(scene, address, role);
-        if (role === "operator") await startFunding(scene);
-        if (role === "lessee") await offerLease(scene, address);
+        if (role === "operator" && takesNewBusiness) await startFunding(scene);
+        if (role === "lessee" && takesNewBusiness) await offerLease(scene, address);
         if (role === "staff") await admitStaff(scene, address);
-        if (role === "auditor") {
+        if (role === "auditor" && takesNewBusiness) {
           await keepOwnLots(2);
           const isTaken = (await program().contracts.registry.evidenceClass(ownLotIds.at(-1)!)) > 0n;
           if (isTaken) await keepOwnLots(ownLotIds.length + 1);

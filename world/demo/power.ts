@@ -26,9 +26,8 @@ const PAUSE_SEC = 4 * DAY_SEC;
 /** Does what is open for all sites. The simulated operator joins, and commits its lot that has no lease. */
 export async function offerPower(scene: Scene, ownLot: SeenLot): Promise<void> {
   const { cast, model } = scene;
-  const { power, registry } = scene.as(cast.gridOperator);
-  const own = scene.as(cast.operator).power;
-  if (power === undefined || own === undefined) return;
+  const { registry } = scene.as(cast.gridOperator);
+  const [power, own] = [scene.as(cast.gridOperator).power!, scene.as(cast.operator).power!];
   const opened = () =>
     power.queryFilter(power.filters.ProgrammeOpened(undefined, undefined, cast.gridOperator.address));
   const siteIds = new Set((await opened()).map(({ args }) => args.siteId));

@@ -15,6 +15,8 @@ export interface Scene {
   readonly addresses: Addresses;
   /** The one that the program serves. */
   readonly deployment: Deployment;
+  /** False on an older deployment, where the parties only serve what runs. */
+  readonly takesNewBusiness: boolean;
   readonly provider: JsonRpcProvider;
   /** The model of all GPUs that the demo adds. */
   readonly model: GpuModel;

@@ -108,9 +108,7 @@ function namesOf(cast: Cast): [name: string, wallet: Wallet][] {
     ["KYC Provider", cast.kycProvider],
     ["Grid Operator", cast.gridOperator],
     ["Platform Staff", cast.usher],
-    ["Allocator", cast.offices.ALLOCATOR],
     ["Security Agent", cast.offices.AGENT],
-    ["Curator", cast.offices.CURATOR],
     ...cast.lessees.map((lessee, index): [string, Wallet] => [`Lessee ${index + 1}`, lessee]),
   ];
 }

@@ -10,12 +10,11 @@ import { versionCountOf } from "../../server/actions/sponsor/prospectus.ts";
 import { tryPlan } from "../../server/actions/trial.ts";
 import { unitOf } from "../../server/actions/stablecoin/wallet.ts";
 import { codeOf, messageOf } from "../../server/base/failure.ts";
-import { ROLES } from "../../server/deploy/governance.ts";
 import { raiseEndOf } from "../../server/model/deal/raiseEnd.ts";
 import { MAX_REASON_LENGTH, type ApplicationHead } from "../../server/schemas/applications.ts";
 import { withImplementations } from "../../server/protocol/clones.ts";
 import type { LeaseDraft } from "../../server/protocol/leasing/drafts.ts";
-import { answerOr, explainRevert, send } from "../../server/protocol/contracts.ts";
+import { explainRevert, send } from "../../server/protocol/contracts.ts";
 import { FACILITY_STATES } from "../../server/protocol/deal.ts";
 import { openingAssets } from "../../server/protocol/leaseTerms.ts";
 import { printable } from "../../server/protocol/printable.ts";
@@ -41,6 +40,7 @@ export async function answerApplication(
     await serve(scene, facility);
     if (FACILITY_STATES[Number(await scene.as(scene.cast.keeper).facility(facility).state())] !== "Raising") return;
   } else if (closing !== null) return;
+  if (!scene.takesNewBusiness) return;
   const issuer = await contextOf(scene, scene.cast.offices.ISSUER);
   if (facility !== null) {
     await raise(scene, issuer, await dossierOf(issuer, applicationId), facility);
@@ -59,12 +59,9 @@ export async function answerApplication(
 
 async function approve(scene: Scene, context: ActionContext, dossier: Dossier): Promise<void> {
   const { cast } = scene;
-  const request = await requestOf(context, dossier);
-  if (request !== undefined) {
-    const office = request.office === "risk" ? "RISK" : "ISSUER";
-    // The usher has no delay. In a kept world that gave it no office, the sponsor waits for the real holder's.
-    const { isMember } = await context.contracts.authority.hasRole(ROLES[office].roleId, cast.usher.address);
-    await act(scene, isMember ? cast.usher : cast.offices[office], (own) => planApproval(own, dossier));
+  if ((await requestOf(context, dossier)) !== undefined) {
+    // The usher holds both offices without a delay.
+    await act(scene, cast.usher, (own) => planApproval(own, dossier));
   } else if (dossier.operator === cast.operator.address) {
     const lotIds = dossier.lotIds.length > 0 ? dossier.lotIds : await deliverLots(scene, context, dossier);
     await act(scene, cast.operator, (own) => planDrafting(own, dossier, lotIds));
@@ -112,7 +109,7 @@ async function raise(scene: Scene, context: ActionContext, dossier: Dossier, add
 async function equityHolderOf(scene: Scene, address: string): Promise<Wallet | undefined> {
   const { cast, provider } = scene;
   const own = scene.as(cast.operator);
-  const borrower = await answerOr(own.facility(address).borrower(), ZeroAddress);
+  const borrower = await own.facility(address).borrower();
   if (borrower === ZeroAddress) return cast.equity;
   if (borrower !== cast.operator.address) return undefined;
   if (!(await own.gate.isVerified(borrower))) await presentCredential(scene, own, borrower, await headAt(provider));

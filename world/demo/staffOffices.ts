@@ -1,7 +1,7 @@
 import { AbiCoder, keccak256, toBeHex, toQuantity } from "ethers";
 
 import { roleCalls, ROLES } from "../../server/deploy/governance.ts";
-import { answerOr, INTERFACES, send } from "../../server/protocol/contracts.ts";
+import { INTERFACES, send } from "../../server/protocol/contracts.ts";
 import { headAt } from "../blockTime.ts";
 import type { Scene } from "./scene.ts";
 
@@ -22,14 +22,11 @@ export async function appointStaff(scene: Scene, account: string): Promise<void>
   if (!(await gate.isProvider(account))) await send(gate.listProvider(account, true));
 }
 
-/** Gives a new facility's functions to their offices. Returns whether it has a standstill. */
-export async function giveRoles(scene: Scene, address: string): Promise<boolean> {
-  const { facility } = scene.as(scene.cast.usher);
-  if ((await answerOr(facility(address).standstillSec(), undefined)) === undefined) return false;
+/** Gives a new facility's functions to their offices. */
+export async function giveRoles(scene: Scene, address: string): Promise<void> {
   const tokens = scene.deployment.facilities.find((one) => one.address === address)!.classTokens;
   const calls = [...roleCalls("facility", address), ...tokens.flatMap((token) => roleCalls("classToken", token))];
   for (const data of calls) await administer(scene, data);
-  return true;
 }
 
 async function administer({ cast, addresses, provider, as }: Scene, data: string): Promise<void> {

@@ -6,7 +6,6 @@ import { planSubmission } from "../../server/actions/sponsor/applying.ts";
 import { requestOf } from "../../server/actions/sponsor/approval.ts";
 import { dossierOf } from "../../server/actions/sponsor/dossier.ts";
 import { planProspectus } from "../../server/actions/sponsor/prospectus.ts";
-import { ROLES } from "../../server/deploy/governance.ts";
 import { dealIn } from "../../server/model/deal/application.ts";
 import { defaultPayeesOf } from "../../server/model/deal/budget.ts";
 import { dayOf } from "../../server/model/deal/dates.ts";
@@ -48,15 +47,20 @@ export function isLeftToStaff(scene: Scene, { sponsor, facility }: ApplicationHe
 /** Appoints a visitor. Each new one finds an admission, a deal and a dispute; the first also the facility's items. */
 export async function admitStaff(scene: Scene, account: string): Promise<void> {
   if (await scene.as(scene.cast.usher).gate.isProvider(account)) return;
-  const applications = await applicationsOf(scene);
-  if (!applications.some(({ sponsor }) => sponsor === partyOf(scene, "Purchaser").address)) await openFacility(scene);
-  if (!applications.some((one) => isLeftToStaff(scene, one) && one.closing === null))
-    await submit(scene, await namedParty(scene, "Applicant"), "Rackbond Five");
+  if (scene.takesNewBusiness) await openDeals(scene);
   await openDispute(scene);
   await appointStaff(scene, account);
   await scene.follow();
   const request = { provider: account, contact: "Demo Pension Fund", country: "JP", category: "Institutional" };
   await (await scene.api.as(partyOf(scene, account))).request("POST", "/v1/credential-requests", request);
+}
+
+/** Opens the staff's facility, and an application that waits for them, unless these exist. */
+async function openDeals(scene: Scene): Promise<void> {
+  const applications = await applicationsOf(scene);
+  if (!applications.some(({ sponsor }) => sponsor === partyOf(scene, "Purchaser").address)) await openFacility(scene);
+  if (!applications.some((one) => isLeftToStaff(scene, one) && one.closing === null))
+    await submit(scene, await namedParty(scene, "Applicant"), "Rackbond Five");
 }
 
 /** A party with gas and a name. */
@@ -102,9 +106,7 @@ async function submit(scene: Scene, sponsor: Wallet, title: string) {
 /** A facility whose lessee is unrated, and whose curve and standstill end soon. */
 async function openFacility(scene: Scene): Promise<void> {
   const { cast, as } = scene;
-  const { authority, valuation } = as(cast.usher);
-  // The usher of an older version's world has no offices.
-  if (!(await authority.hasRole(ROLES.RISK.roleId, cast.usher)).isMember) return;
+  const { valuation } = as(cast.usher);
   const asOfAt = (await headAt(scene.provider)) + NOTICE_SEC - YEAR_SEC;
   await send(valuation.setCurve(id(MODEL.model), asOfAt, YEAR_SEC, 0, [...RESIDUAL_BPS]));
   const sponsor = await namedParty(scene, "Purchaser");
@@ -118,12 +120,12 @@ async function openFacility(scene: Scene): Promise<void> {
   await send(facility.startFunding());
   await act(scene, sponsor, (own) => drawOnLot.plan(own, { lot: BigInt(dossier.lotIds[0]!), payOperator: true }));
   if (FACILITY_STATES[Number(await facility.state())] === "Funding") await send(facility.startPerforming());
-  if (await giveRoles(scene, dossier.facility))
-    await send(
-      as(cast.offices.AGENT)
-        .facility(dossier.facility)
-        .standstill(5 * DAY_SEC),
-    );
+  await giveRoles(scene, dossier.facility);
+  await send(
+    as(cast.offices.AGENT)
+      .facility(dossier.facility)
+      .standstill(5 * DAY_SEC),
+  );
 }
 
 /** Somebody disputes the last reported hour of a lot, and the operator answers. */

@@ -1,5 +1,9 @@
 import { openClosing, toldToEnd } from "../../server/base/closing.ts";
+import { readJsonFile } from "../../server/base/jsonFile.ts";
 import { requirePort } from "../../server/local.ts";
+import { parseDeployment } from "../../server/protocol/deployment.ts";
+import { isOlderSystem } from "../../server/protocol/released.ts";
+import { describeOlderFolder } from "../olderFolder.ts";
 import { openTrial, portsPlace, urlOf } from "./folder.ts";
 import { keepTime, startCommand, openTrialChain } from "./network.ts";
 import { prepareOracles } from "./oracles.ts";
@@ -12,6 +16,8 @@ export async function runTrial(folder: string, say: (line: string) => void): Pro
   try {
     const { provider, failed } = await openTrialChain(trial, closing);
     keepTime(provider, closing);
+    if (isOlderSystem(parseDeployment(readJsonFile(trial.at("deployment.json"))).addresses))
+      say(describeOlderFolder("prepare a new folder with: rackbond trial prepare FOLDER"));
     const { oracles, apiPort } = trial;
     for (const port of [apiPort, ...oracles.map((oracle) => oracle.port)])
       await requirePort("127.0.0.1", port, portsPlace(trial));
