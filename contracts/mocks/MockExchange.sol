@@ -6,25 +6,11 @@ import {SafeERC20} from "@openzeppelin/contracts/token/ERC20/utils/SafeERC20.sol
 import {IShareExchange, Order} from "../exchange/IShareExchange.sol";
 import {mulDivDown, mulDivUp} from "../units.sol";
 
-/// @title An exchange without signatures and fees. It moves the shares first, and delivers the agreed amount or only a
-/// part of it.
+/// @title An exchange without signatures and fees.
 contract MockExchange is IShareExchange {
     using SafeERC20 for IERC20;
 
-    /// @notice The part of the agreed amount that the taker gets.
-    uint256 public deliveredBps = 1e4;
-    /// @notice The part of the price that a buyer pays.
-    uint256 public chargedBps = 1e4;
-
     error MockExchange_Limit(uint256 assets, uint256 limitAssets);
-
-    function setDelivered(uint256 deliveredBps_) external {
-        deliveredBps = deliveredBps_;
-    }
-
-    function setCharged(uint256 chargedBps_) external {
-        chargedBps = chargedBps_;
-    }
 
     function fill(
         Order calldata order,
@@ -37,15 +23,12 @@ contract MockExchange is IShareExchange {
         bool isWithin = order.isSell ? assets <= limitAssets : assets >= limitAssets;
         require(isWithin, MockExchange_Limit(assets, limitAssets));
         (IERC20 share, IERC20 asset) = (IERC20(order.shareToken), IERC20(order.asset));
-        (uint256 shares, uint256 paidAssets) = (fillShares, assets);
-        if (order.isSell) (shares, paidAssets) = ((shares * deliveredBps) / 1e4, (assets * chargedBps) / 1e4);
-        else paidAssets = (assets * deliveredBps) / 1e4;
-        share.safeTransferFrom(order.isSell ? order.maker : msg.sender, order.isSell ? receiver : order.maker, shares);
-        asset.safeTransferFrom(
-            order.isSell ? msg.sender : order.maker,
-            order.isSell ? order.maker : receiver,
-            paidAssets
+        share.safeTransferFrom(
+            order.isSell ? order.maker : msg.sender,
+            order.isSell ? receiver : order.maker,
+            fillShares
         );
+        asset.safeTransferFrom(order.isSell ? msg.sender : order.maker, order.isSell ? order.maker : receiver, assets);
     }
 
     function quote(

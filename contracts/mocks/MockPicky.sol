@@ -3,22 +3,15 @@ pragma solidity 0.8.37;
 
 import {MockToken} from "./MockToken.sol";
 
-/// @title A settlement token that refuses some allowances: one of 0, as BNB does, or a new one while some of the old
-/// one is left, as USDT does.
+/// @title A settlement token that refuses a new allowance while some of the old one is left, as USDT does.
 contract MockPicky is MockToken {
-    bool public refusesZero;
-
     error MockPicky_Allowance(uint256 leftUnits, uint256 askedUnits);
 
     constructor(uint8 decimals_) MockToken(decimals_) {}
 
-    function setRefusesZero(bool refusesZero_) external {
-        refusesZero = refusesZero_;
-    }
-
     function approve(address spender, uint256 units) public override returns (bool) {
         uint256 leftUnits = allowance(msg.sender, spender);
-        require(refusesZero ? units > 0 : leftUnits == 0 || units == 0, MockPicky_Allowance(leftUnits, units));
+        require(leftUnits == 0 || units == 0, MockPicky_Allowance(leftUnits, units));
         return super.approve(spender, units);
     }
 }

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import type { Log } from "ethers";
 import type { History } from "./capitalHistory.ts";
-import type { CapitalVault } from "./capitalVault.ts";
+import type { CapitalExchange } from "./capitalExchange.ts";
 
 // The invariants of the capital contracts, checked after every step of a random history.
 
@@ -12,7 +12,7 @@ const everyone = ({ stage }: History): string[] =>
   [...stage.holders, stage.mallory, stage.servicer].map(({ address }) => address);
 
 /** Checks that every contract holds what it owes, and that no claim is counted twice. */
-export async function checkBacked(h: History, trade: CapitalVault, after: string): Promise<void> {
+export async function checkBacked(h: History, trade: CapitalExchange, after: string): Promise<void> {
   const { asset, deals } = h.stage;
   for (const { facility } of deals) {
     expect(await asset.balanceOf(facility), `a facility's money, ${after}`).to.be.at.least(
@@ -20,29 +20,14 @@ export async function checkBacked(h: History, trade: CapitalVault, after: string
     );
   }
   await checkMarkets(h, after);
-  await checkVault(h, trade, after);
+  await checkExchange(h, trade, after);
 }
 
-async function checkVault(h: History, { vault, exchange }: CapitalVault, after: string): Promise<void> {
+async function checkExchange(h: History, { exchange }: CapitalExchange, after: string): Promise<void> {
   const { asset, deals } = h.stage;
-  const people = everyone(h);
-  const setAside = await vault.setAsideAssets();
-  const cash = await vault.cashAssets();
-  expect(await asset.balanceOf(vault), `money of the vault, ${after}`).to.be.at.least(cash + setAside);
-  let claims = 0n;
-  let kept = await vault.pendingShares();
-  for (const who of people) {
-    claims += await vault.maxWithdraw(who);
-    for (const id of await vault.requestIds(who)) kept += await vault.claimableCancelRedeemRequest(id, who);
-  }
-  expect(claims, `claims on the vault, ${after}`).to.be.at.most(setAside);
-  expect(await vault.balanceOf(vault), `shares that wait in the vault, ${after}`).to.be.at.least(kept);
-  expect(await vault.entryAssets(), `entry of the vault, ${after}`).to.be.at.least(await vault.totalAssets());
   expect(await asset.balanceOf(exchange), `money of the exchange, ${after}`).to.equal(0n);
   for (const { tokens } of deals) {
     for (const token of tokens) {
-      const { shares } = await vault.holdingOf(token);
-      expect(await token.balanceOf(vault), `shares of the vault, ${after}`).to.be.at.least(shares);
       expect(await token.balanceOf(exchange), `shares of the exchange, ${after}`).to.equal(0n);
     }
   }

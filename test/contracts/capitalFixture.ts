@@ -1,34 +1,23 @@
 import { expect } from "chai";
+import { openExchange } from "./capitalExchange.ts";
 import { openMarkets } from "./capitalPlaces.ts";
 import { A, capitalStage, DAY, HOUR, UNIT } from "./capitalStage.ts";
-import { openVault } from "./capitalVault.ts";
 
-// The capital stage in a typical state: valuations are fresh, Alice has a loan, Dave has posted residual shares, and
-// Bob and Carol have shares of the vault, which holds the first class of each facility.
+// The capital stage in a typical state: valuations are fresh, Alice has a loan, and Dave has posted residual shares.
 
 export async function capitalFixture() {
   const stage = await capitalStage();
   const credit = await openMarkets(stage);
-  const trade = await openVault(stage, credit);
+  const trade = await openExchange(stage);
   const { markets, places } = credit;
   const [senior, residual] = [places[0]!, places[1]!];
-  const { alice, bob, carol, dave, deal1, deal2, networkHelpers, ethers } = stage;
+  const { alice, dave, networkHelpers, ethers } = stage;
   await stage.fixYesterday(200);
   await stage.appraise();
 
   await markets.connect(alice).supplyCollateral(senior.params, 100_000n * UNIT, alice, "0x");
   await markets.connect(alice).borrow(senior.params, 50_000n * UNIT, 0, alice, alice);
   await markets.connect(dave).supplyCollateral(residual.params, 100_000n * UNIT, dave, "0x");
-
-  const { vault, allocator, order } = trade;
-  for (const who of [bob, carol]) await vault.connect(who).deposit(100_000n * UNIT, who);
-  /** Has the vault buy `shares` from a seller for `assets`. */
-  const buy = async (seller: typeof bob, token: (typeof deal1.tokens)[0], shares: bigint, assets: bigint) => {
-    const sale = await order(seller, token, { shares, assets });
-    return vault.connect(allocator).buy(sale.order, sale.signature, shares, 2n ** 100n);
-  };
-  await buy(bob, deal1.tokens[A]!, 50_000n * UNIT, 50_000n * UNIT);
-  await buy(bob, deal2.tokens[A]!, 50_000n * UNIT, 50_000n * UNIT);
 
   const oracleOf = async (place: (typeof places)[0]) => ethers.getContractAt("ClassPrice", place.params.oracle);
   /** The most that a position may owe at today's price. */
@@ -76,39 +65,26 @@ export async function capitalFixture() {
       if ((await markets.lastStep(place.id, who)).storedScaled <= exitPrice) return;
     }
   };
-  /** Fills the oldest batch of the vault, after the daily steps that it needs. The index stays at `cents`. */
-  const fillAfterSteps = async (cents = 200) => {
-    while ((await vault.fulfil.staticCall()).shares === 0n) {
-      await vault.fulfil();
-      await reprice(cents);
-    }
-    await vault.fulfil();
-  };
   return {
     ...stage,
     ...credit,
     ...trade,
     senior,
     residual,
-    buy,
     oracleOf,
     mostOf,
     indebt,
     reprice,
     refresh,
     lowerToExit,
-    fillAfterSteps,
   };
 }
 
 export type CapitalFixture = Awaited<ReturnType<typeof capitalFixture>>;
 
-/**
- * Checks the state without a usable valuation: borrowing, liquidation, deposits, purchases and redemption batches are
- * refused, while repaying and withdrawing still work.
- */
+/** Checks that without a usable valuation borrowing and liquidation are refused, while repaying and withdrawing work. */
 export async function expectClosed(w: CapitalFixture, error: string): Promise<void> {
-  const { markets, senior, residual, vault, valuation, alice, bob, carol, dave, erin, deal1, buy } = w;
+  const { markets, senior, residual, valuation, alice, bob, dave, erin, deal1 } = w;
   const refused = [
     () => markets.connect(alice).borrow(senior.params, 1, 0, alice, alice),
     () => markets.connect(dave).borrow(residual.params, 1, 0, dave, dave),
@@ -118,25 +94,12 @@ export async function expectClosed(w: CapitalFixture, error: string): Promise<vo
     () => markets.connect(erin).flag(residual.params, dave),
   ];
   for (const call of refused) await expect(call()).to.be.revertedWithCustomError(valuation, error);
-  const stopped = [
-    () => vault.connect(carol).deposit(UNIT, carol),
-    () => vault.connect(carol).mint(UNIT, carol),
-    () => vault.fulfil(),
-    () => buy(bob, deal1.tokens[A]!, UNIT, UNIT / 2n),
-  ];
-  for (const call of stopped) await expect(call()).to.be.revertedWithCustomError(vault, "Vault_StaleValue");
-  expect(await vault.maxDeposit(carol)).to.equal(0n);
-  expect(await vault.maxMint(carol)).to.equal(0n);
 
   await markets.connect(alice).repay(senior.params, UNIT, 0, alice, "0x");
   await markets.connect(alice).supplyCollateral(senior.params, 1, alice, "0x");
   await markets.connect(alice).repayFromIncome(senior.params, alice);
   await markets.connect(erin).withdraw(senior.params, UNIT, 0, erin, erin);
   await markets.connect(erin).supply(senior.params, UNIT, 0, erin, "0x");
-  await vault.connect(carol).requestRedeem(1_000_000n * UNIT, carol, carol);
-  const ready = await vault.maxWithdraw(bob);
-  expect(ready).to.be.above(0n);
-  await vault.connect(bob).withdraw(ready, bob, bob);
   await deal1.tokens[A]!.connect(alice).transfer(bob, 1);
   const owed = (await markets.position(senior.id, alice)).borrowShares;
   await markets.connect(alice).repay(senior.params, 0, owed, alice, "0x");

@@ -4,7 +4,7 @@ import { B, DAY, UNIT } from "./capitalStage.ts";
 import { at, INTEREST, PRINCIPAL, RESIDUAL } from "./facilityWorld.ts";
 import { MODEL } from "./reports.ts";
 
-/** A raise of 600,000 + 200,000 + 200,000 that lists new lots from 4 on. The vault and Carol share class B. */
+/** A raise of 600,000 + 200,000 + 200,000 that lists new lots from 4 on. Bob and Carol share class B. */
 export async function raised(w: CapitalFixture, costs: bigint[], letFirst?: () => Promise<bigint>) {
   const { registry, sponsor, facilities, ethers } = w;
   const listings = costs.map((_, i) => ({ lotId: 4 + i, leaseId: 0n }));
@@ -82,9 +82,9 @@ export async function raised(w: CapitalFixture, costs: bigint[], letFirst?: () =
     await w.asset.connect(who).approve(facility, MaxUint256);
     await facility.connect(who).subscribe(i, [600_000n, 100_000n, 200_000n][i]! * UNIT);
   }
+  await w.asset.connect(w.bob).approve(facility, MaxUint256);
+  await facility.connect(w.bob).subscribe(B, 100_000n * UNIT);
   await w.valuation.appraise(facility, []);
-  await w.vault.list(facility, B, 100_000n * UNIT);
-  await w.vault.subscribe(token, 100_000n * UNIT);
   const draw = async (lotId: number, assets: bigint) => {
     await registry.connect(sponsor).offerLien(lotId, facility);
     await facility.connect(sponsor).draw(lotId, assets * UNIT);

@@ -1,12 +1,12 @@
 import { expect } from "chai";
 import type { History } from "./capitalHistory.ts";
 import { A } from "./capitalStage.ts";
-import type { CapitalVault } from "./capitalVault.ts";
+import type { CapitalExchange } from "./capitalExchange.ts";
 
 // Round trips within one second, on a snapshot of the chain. Any gain from one would be somebody else's money.
 
 /** Plays a random round trip, checks that it gained nothing, and reverts it. Returns false if it was refused. */
-export async function tryRoundTrip(h: History, trade: CapitalVault, after: string): Promise<boolean> {
+export async function tryRoundTrip(h: History, trade: CapitalExchange, after: string): Promise<boolean> {
   const { networkHelpers, asset } = h.stage;
   const who = h.random.pick(h.stage.holders);
   const timeAt = await networkHelpers.time.latest();
@@ -14,11 +14,10 @@ export async function tryRoundTrip(h: History, trade: CapitalVault, after: strin
   /** Every call of a trip is in the same second. */
   const at = async () => networkHelpers.time.setNextBlockTimestamp(timeAt);
   const had = await asset.balanceOf(who);
-  const kind = h.random.whole(0, 3);
+  const kind = h.random.whole(0, 2);
   try {
-    if (kind === 0) await thereAndBackInVault(h, trade, who, at);
-    else if (kind === 1) await thereAndBackInMarket(h, who, at);
-    else if (kind === 2) await loanAndBack(h, who, at);
+    if (kind === 0) await thereAndBackInMarket(h, who, at);
+    else if (kind === 1) await loanAndBack(h, who, at);
     else await tradeAndBack(h, trade, who, at);
   } catch (error) {
     if (!/revert/.test(String(error))) throw error;
@@ -33,16 +32,6 @@ export async function tryRoundTrip(h: History, trade: CapitalVault, after: strin
 
 type Person = History["stage"]["alice"];
 type At = () => Promise<unknown>;
-
-/** Deposits, and checks that the new shares' exit value is no more than the deposit. */
-async function thereAndBackInVault(h: History, { vault }: CapitalVault, who: Person, at: At): Promise<void> {
-  const before = await vault.balanceOf(who);
-  const assets = h.random.amount(1, 12);
-  await at();
-  await vault.connect(who).deposit(assets, who);
-  const shares = (await vault.balanceOf(who)) - before;
-  expect(await vault.convertToAssets(shares), `exit of ${shares} bought for ${assets}`).to.be.at.most(assets);
-}
 
 async function thereAndBackInMarket(h: History, who: Person, at: At): Promise<void> {
   const { params, id } = h.market();
@@ -69,7 +58,7 @@ async function loanAndBack(h: History, who: Person, at: At): Promise<void> {
 /**
  * Buys from a sell order and sells to a buy order with the same terms, in small pieces, to try to gain from rounding.
  */
-async function tradeAndBack(h: History, { exchange, order }: CapitalVault, who: Person, at: At): Promise<void> {
+async function tradeAndBack(h: History, { exchange, order }: CapitalExchange, who: Person, at: At): Promise<void> {
   const token = h.stage.deals[h.deal()]!.tokens[A]!;
   const maker = await h.holderOf(token);
   const shares = h.random.amount(2, 9);

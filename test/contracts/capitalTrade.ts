@@ -1,8 +1,7 @@
-import { ceil } from "./capitalChecks.ts";
 import type { History, Verb } from "./capitalHistory.ts";
-import type { CapitalVault } from "./capitalVault.ts";
+import type { CapitalExchange } from "./capitalExchange.ts";
 
-// The random verbs of the exchange and the vault, including those of the vault's allocator.
+// The random verbs of the exchange.
 
 /** Picks a class and one of its holders, and returns them with the class's value and supply. */
 async function listing(h: History) {
@@ -15,9 +14,7 @@ async function listing(h: History) {
   return { token, holder: await h.holderOf(token), value, supply: await token.totalSupply() };
 }
 
-const amount = (h: History) => h.random.amount(1, 12);
-
-export const tradeVerbs = ({ exchange, vault, allocator, order }: CapitalVault): readonly Verb[] => [
+export const tradeVerbs = ({ exchange, order }: CapitalExchange): readonly Verb[] => [
   {
     name: "fill a sale",
     weight: 3,
@@ -64,110 +61,5 @@ export const tradeVerbs = ({ exchange, vault, allocator, order }: CapitalVault):
     name: "set the fee",
     weight: 0.3,
     run: (h) => exchange.setFee(h.random.whole(0, 100)),
-  },
-  {
-    name: "deposit",
-    weight: 6,
-    run: (h) => {
-      const who = h.someone();
-      return vault.connect(who).deposit(amount(h), h.random.chance(0.8) ? who : h.someone());
-    },
-  },
-  {
-    name: "mint",
-    weight: 2,
-    run: (h) => {
-      const who = h.someone();
-      return vault.connect(who).mint(h.random.amount(1, 17), who);
-    },
-  },
-  {
-    name: "requestRedeem",
-    weight: 5,
-    run: async (h) => {
-      const who = await h.holderOf(vault);
-      const shares = h.random.part(await vault.balanceOf(who)) / h.random.big(1, 4) + 1n;
-      return vault.connect(who).requestRedeem(shares, who, who);
-    },
-  },
-  {
-    name: "cancelRedeemRequest",
-    weight: 1,
-    run: async (h) => {
-      const who = h.someone();
-      const ids = await vault.requestIds(who);
-      return ids.length === 0 ? undefined : vault.connect(who).cancelRedeemRequest(h.random.pick(ids), who);
-    },
-  },
-  {
-    name: "claimCancelRedeemRequest",
-    weight: 1.5,
-    run: async (h) => {
-      const who = h.someone();
-      const ids = await vault.requestIds(who);
-      return ids.length === 0 ? undefined : vault.connect(who).claimCancelRedeemRequest(h.random.pick(ids), who, who);
-    },
-  },
-  { name: "fulfil", weight: 6, run: (h) => vault.connect(h.someone()).fulfil() },
-  {
-    name: "redeem",
-    weight: 2,
-    run: async (h) => {
-      const who = h.someone();
-      const shares = h.random.part(await vault.maxRedeem(who));
-      return shares === 0n ? undefined : vault.connect(who).redeem(shares, h.someone(), who);
-    },
-  },
-  {
-    name: "withdraw from the vault",
-    weight: 2,
-    run: async (h) => {
-      const who = h.someone();
-      const assets = h.random.part(await vault.maxWithdraw(who));
-      return assets === 0n ? undefined : vault.connect(who).withdraw(assets, h.someone(), who);
-    },
-  },
-  {
-    name: "transfer vault shares",
-    weight: 1,
-    run: async (h) => vault.connect(await h.holderOf(vault)).transfer(h.someone(), h.random.amount(1, 17)),
-  },
-  {
-    name: "claim for the vault",
-    weight: 2,
-    run: (h) => vault.connect(h.someone()).claimIncome(h.random.pick(h.stage.deals[h.deal()]!.tokens)),
-  },
-  {
-    name: "donate to the vault",
-    weight: 0.5,
-    run: (h) => h.stage.asset.connect(h.stage.mallory).transfer(vault, h.random.amount(1, 9)),
-  },
-  {
-    name: "buy for the vault",
-    weight: 5,
-    run: async (h) => {
-      const { token, holder, value, supply } = await listing(h);
-      const most = ((await vault.freeAssets()) * supply) / (value.entryAssets + 1n);
-      const has = await token.balanceOf(holder);
-      const shares = h.random.part(most < has ? most : has) + 1n;
-      const entry = (shares * value.entryAssets) / supply;
-      const assets = h.random.chance(0.5) ? entry : (entry * h.random.big(90, 101)) / 100n;
-      const signed = await order(holder, token, { shares, assets });
-      return vault.connect(allocator).buy(signed.order, signed.signature, shares, 2n ** 100n);
-    },
-  },
-  {
-    name: "sell for the vault",
-    weight: 3,
-    run: async (h) => {
-      const { token, value, supply } = await listing(h);
-      const { shares: held } = await vault.holdingOf(token);
-      if (held === 0n) return undefined;
-      const shares = h.random.part(held) / 2n + 1n;
-      const exit = ceil(shares * value.exitAssets, supply);
-      const assets = (exit * h.random.big(98, 105)) / 100n + 1n;
-      const signed = await order(h.someone(), token, { shares, assets, isSell: false });
-      return vault.connect(allocator).sell(signed.order, signed.signature, shares, 0);
-    },
   },
 ];

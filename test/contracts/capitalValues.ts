@@ -13,6 +13,7 @@ export type Signer = Awaited<ReturnType<Ethers["getSigners"]>>[number];
 const DAY = 86_400;
 const QUOTE = structOf(ComputeIndex__factory.abi, "fix", "quotes");
 
+export const MAX_AGE_SEC = 26 * 3_600;
 /** No rule reads the last two; the valuation's constructor takes them. */
 export const LIMITS = { maxAgeSec: 26 * 3_600, maxMoveBps: 1_000, holdSec: DAY };
 /** The haircut on the stage's lots, which are attested and have a power meter. */
@@ -53,7 +54,14 @@ interface Places {
 
 export async function deployValuation(ethers: Ethers, places: Places) {
   const { authority, registry, telemetry, leases, index } = places;
-  const valuation = await ethers.deployContract("Valuation", [authority, registry, telemetry, leases, index, LIMITS]);
+  const valuation = await ethers.deployContract("Valuation", [
+    authority,
+    registry,
+    telemetry,
+    leases,
+    index,
+    MAX_AGE_SEC,
+  ]);
   await valuation.setHaircuts(EVIDENCE_BPS as never, RECEIVABLES_BPS as never);
   await valuation.setDiscount(500, [100, 200, 300, 500, 800, 1_200, 2_000, 4_000]);
   return valuation;

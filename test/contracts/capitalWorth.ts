@@ -165,8 +165,8 @@ export class Values {
     const isValid = last?.changes === this.changes(fold, facility) && last.sold === (fold.sold.get(address) ?? 0n);
     return {
       exit: exitAssets,
-      /** The part of the exit value that is cash outside the escrow, debts or firm rent. */
-      earned: exitAssets - facility.escrow - net.exitAssets + sumOf(lots.map((lot) => lot.firmAssets)),
+      /** The part of the exit value that is cash outside the escrow, or debts. */
+      earned: exitAssets - facility.escrow - net.exitAssets,
       entry: entryAssets,
       capital: capitalAssets,
       /** The part of the entry value that is neither capital nor hardware. */

@@ -6,18 +6,16 @@ import { dollarCostOf, parseDeal } from "../../server/model/dealFile.ts";
 import { calendarOf, facilityTermsOf, later } from "../../server/model/dealTerms.ts";
 import type { Addresses } from "../../server/protocol/deployment.ts";
 import { openingData, signTerms } from "../../server/protocol/leaseTerms.ts";
-import { signOrder } from "../../server/protocol/order.ts";
 import { domainOf } from "../../server/protocol/typed.ts";
 import { shippedWithoutCosts, templateWithoutCosts } from "../earlierDeals.ts";
 import { capitalStage, DAY, HOUR } from "./capitalStage.ts";
 import { deployLeases } from "./leasesStage.ts";
-import { deployingOlder } from "./olderContract.ts";
 
 // A deal file as the deploy tools create it: a facility with terms that lists its lots and leases, the deployed
-// haircuts and limits, a market at 77 % for each senior class, and a vault for senior classes. Only the meters, the
-// token and the feed are mocks, and no bond is asked for. This file has no test.
+// haircuts, limits and loan rates, and a market at 77 % for each senior class. Only the meters, the token and the feed
+// are mocks, and no bond is asked for. This file has no test.
 //
-// Alice holds the senior classes, Dave the residual class, and Erin lends. Bob and Carol deposit. Lessees are rated.
+// Alice holds the senior classes, Dave the residual class, and Erin lends. Lessees are rated.
 
 const START = "2027-02-01";
 export const may = (call: Promise<unknown>) => call.catch(() => undefined);
@@ -27,29 +25,23 @@ export function shipped(name: string): object {
   return { ...file, start: START };
 }
 
-export interface Generation {
-  /** Whether the valuation and the price sources have the code of 0.9.0. */
-  readonly isOlder?: boolean;
-}
-
 /** The facility in Raising. */
-export async function raising(file: object, { isOlder = false }: Generation = {}) {
+export async function raising(file: object) {
   const w = await capitalStage();
-  const deployValues = isOlder ? deployingOlder(w.ethers) : w.ethers.deployContract.bind(w.ethers);
-  const { ethers, authority, registry, facilities, gate, admin, sponsor, alice, bob, carol, dave, erin } = w;
+  const { ethers, authority, registry, facilities, gate, admin, sponsor, alice, dave, erin } = w;
   const { time } = w.networkHelpers;
   const deal = parseDeal("deal", file).content;
   const { startAt, fundedAt } = calendarOf(deal);
   const meters = await ethers.deployContract("MockMeters");
   const leases = await deployLeases(registry, meters, ethers);
   await leases.setFactory(facilities);
-  const valuation = await deployValues("Valuation", [
+  const valuation = await ethers.deployContract("Valuation", [
     authority,
     registry,
     meters,
     leases,
     w.index,
-    deployed.VALUE_LIMITS,
+    deployed.VALUE_AGE_SEC,
   ]);
   await valuation.setHaircuts([...deployed.EVIDENCE_HAIRCUT_BPS], [...deployed.RECEIVABLES_HAIRCUT_BPS]);
   await valuation.setDiscount(deployed.BASE_RATE_BPS, [...deployed.SPREAD_BPS]);
@@ -124,26 +116,17 @@ export async function raising(file: object, { isOlder = false }: Generation = {}
   );
 
   const markets = await ethers.deployContract("Markets", [authority]);
-  const irm = await ethers.deployContract("AdaptiveRate", [markets]);
+  const irm = await ethers.deployContract("KinkedRate", [...deployed.RATE_CURVE_WAD]);
   await markets.enableIrm(irm);
   await markets.enableLltv(deployed.LLTV_WAD);
-  const exchange = await ethers.deployContract("ShareExchange", [authority, valuation, admin]);
-  const libraries = { Holdings: await ethers.deployContract("Holdings") };
-  const vault = await ethers.deployContract(
-    "IncomeVault",
-    [authority, { ...deployed.VAULT, asset, gate, valuation, exchange }],
-    { libraries },
-  );
-  await vault.keepToSeniors();
-  for (const holder of [markets, vault]) await gate.listHolder(holder, true);
+  await gate.listHolder(markets, true);
   for (const who of w.holders)
-    for (const spender of [facility, markets, vault]) await asset.connect(who).approve(spender, MaxUint256);
+    for (const spender of [facility, markets]) await asset.connect(who).approve(spender, MaxUint256);
   const openMarket = async (i: number) => {
-    const oracle = await deployValues("ClassPrice", [valuation, facility, i, ZeroAddress]);
+    const oracle = await ethers.deployContract("ClassPrice", [valuation, facility, i, ZeroAddress]);
     const params = { loanToken: asset, collateralToken: tokens[i]!, oracle, irm, lltv: deployed.LLTV_WAD };
     await markets.createMarket(params);
-    await vault.list(facility, i, 2n ** 100n);
-    for (const spender of [markets, exchange]) await tokens[i]!.connect(alice).approve(spender, MaxUint256);
+    await tokens[i]!.connect(alice).approve(markets, MaxUint256);
     return params;
   };
   const params: Awaited<ReturnType<typeof openMarket>>[] = [];
@@ -210,40 +193,6 @@ export async function raising(file: object, { isOlder = false }: Generation = {}
     ((await valuation.classValue(facility, i)).exitAssets * 10_000n) / ((await facility.claimAssets(i)) || 1n);
   const sharesFor = async (i: number, assets: bigint) =>
     (assets * (await tokens[i]!.totalSupply())) / (await facility.claimAssets(i));
-  /** The vault buys a claim of `assets` from Alice at par. */
-  const buy = async (i: number, assets: bigint) => {
-    const shares = await sharesFor(i, assets);
-    const [shareToken, token] = [await tokens[i]!.getAddress(), await asset.getAddress()];
-    const order = {
-      maker: alice.address,
-      taker: ZeroAddress,
-      shareToken,
-      asset: token,
-      isSell: true,
-      shares,
-      assets: assets - 2n,
-      maxAccruedAssets: 0n,
-      maxFeeBps: 0n,
-      expiresAt: 2n ** 40n,
-      nonce: 0n,
-      salt: id(`${await time.latest()}`),
-    };
-    await vault.buy(order, await signOrder(alice, domainOf(await exchange.eip712Domain()), order), shares, MaxUint256);
-  };
-  const deposit = async (assets: bigint) => {
-    for (const who of [bob, carol]) await vault.connect(who).deposit(assets, who);
-  };
-  /** Carol asks for all her money, and tries to have it an hour later. */
-  const leave = async () => {
-    await vault.connect(carol).requestRedeem(await vault.balanceOf(carol), carol, carol);
-    await wait(HOUR);
-    await may(vault.fulfil());
-  };
-  /** What a depositor has in whole tokens: paid, waiting and held. */
-  const worthOf = async (who: typeof bob) => {
-    const shares = (await vault.balanceOf(who)) + (await vault.pendingRedeemRequest(1, who));
-    return ((await vault.maxWithdraw(who)) + (await vault.convertToAssets(shares))) / one;
-  };
   /** Alice posts a claim of `assets` and borrows all that she can. Both results are in whole tokens. */
   const borrow = async (i: number, assets: bigint) => {
     const [market, shares] = [params[i]!, await sharesFor(i, assets)];
@@ -257,8 +206,8 @@ export async function raising(file: object, { isOlder = false }: Generation = {}
     };
     return { lent: isLent ? most / one : 0n, security, shares };
   };
-  const contracts = { asset, meters, leases, valuation, facility, tokens, markets, params, vault, feed };
-  const verbs = { open, appraise, wait, record, perform, run, coverBps, buy, deposit, leave, worthOf, borrow };
+  const contracts = { asset, meters, leases, valuation, facility, tokens, markets, params, feed };
+  const verbs = { open, appraise, wait, record, perform, run, coverBps, borrow };
   return { ...w, ...contracts, ...verbs, time, deal, one, startAt, lotIds, lessees, listings };
 }
 

@@ -66,8 +66,6 @@ export interface Worth {
   unpaidAssets: bigint;
   /** The part of the entry value that goes back to the operator once all classes are repaid. */
   returningAssets: bigint;
-  /** The part of the contracted rent that the lessee owes whichever way it chooses. */
-  firmAssets: bigint;
   /** What the lease is worth above the lot's cost. */
   spareAssets: bigint;
   /** The end of a lease whose rent counts; otherwise 0. */
@@ -75,7 +73,7 @@ export interface Worth {
   isInDoubt: boolean;
 }
 
-type Figures = Omit<Worth, "returningAssets" | "firmAssets" | "rentUntilAt" | "isInDoubt">;
+type Figures = Omit<Worth, "returningAssets" | "rentUntilAt" | "isInDoubt">;
 
 const endOf = ({ startAt, endAt, endCount }: LeaseFacts): bigint =>
   endAt === 0n ? monthsAfter(startAt, endCount) : endAt;
@@ -240,11 +238,9 @@ export function worthOf(lot: LotFacts, nowAt: bigint, rules: Rules): Worth {
   const figures = forcedOf(lot, nowAt, rules);
   const { entryAssets, contractedAssets } = figures;
   const accrued = lease === undefined || lease.kind === "foreign" ? 0n : accruedOf(lease, nowAt + rules.maxAgeSec);
-  const rents = lease?.kind === "counted" ? allWaysOf(lot, lease, nowAt).map(({ rent }) => rent) : [];
   return {
     ...figures,
     returningAssets: most(0n, entryAssets - most(contractedAssets, least(costAssets / 12n, accrued))),
-    firmAssets: least(contractedAssets, ...rents),
     rentUntilAt: lease !== undefined && contractedAssets > 0n ? endOf(lease) : 0n,
     isInDoubt: isInDoubt(lot),
   };

@@ -15,7 +15,7 @@ export const RECEIVABLES: Haircuts = [1000, 2500, 5000, 8000, 10_000];
 export const BASE_RATE = 400;
 export const SPREADS: Spreads = [100, 150, 200, 300, 450, 700, 1100, 2000];
 export const COST = usd(1_000_000);
-export const LIMITS = { maxAgeSec: DAY_SEC, maxMoveBps: 1000n, holdSec: 6n * 3600n };
+export const MAX_AGE_SEC = DAY_SEC;
 export type Ages = [bigint, bigint, bigint, bigint, bigint];
 
 /** Deploys a valuation over mocks of a facility, its lots, the leases, the telemetry and the index. */
@@ -26,7 +26,7 @@ export async function deployValuation() {
   const letting = await ethers.deployContract("MockLetting");
   const index = await ethers.deployContract("MockIndex");
   const authority = await deployAuthority();
-  const valuation = await ethers.deployContract("Valuation", [authority, seams, seams, letting, index, LIMITS]);
+  const valuation = await ethers.deployContract("Valuation", [authority, seams, seams, letting, index, MAX_AGE_SEC]);
   const startAt = BigInt(await networkHelpers.time.latest());
   await valuation.setHaircuts(EVIDENCE, RECEIVABLES);
   await valuation.setDiscount(BASE_RATE, SPREADS);

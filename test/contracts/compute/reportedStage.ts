@@ -61,7 +61,6 @@ async function build() {
     telemetry: await telemetry.getAddress(),
     leases: await leases.getAddress(),
     computeIndex: await index.getAddress(),
-    valuation: ZeroAddress,
   });
   const market = await ethers.getContractAt("ComputeMarket", address);
   await leases.link(market, ZeroAddress, ZeroAddress);

@@ -60,7 +60,6 @@ async function build() {
     telemetry: await meters.getAddress(),
     leases: await leases.getAddress(),
     computeIndex: await index.getAddress(),
-    valuation: await valuation.getAddress(),
   });
   const market = await ethers.getContractAt("ComputeMarket", address);
   const power = await ethers.deployContract("Power", [asset, registry, meters, leases]);

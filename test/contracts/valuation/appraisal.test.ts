@@ -1,6 +1,15 @@
 import { expect } from "chai";
 import { deployAuthority } from "../marketsWorld.ts";
-import { DAY_SEC, deployValuation, ethers, LIMITS, MODEL, networkHelpers, pledge, usd } from "../valuationWorld.ts";
+import {
+  DAY_SEC,
+  deployValuation,
+  ethers,
+  MAX_AGE_SEC,
+  MODEL,
+  networkHelpers,
+  pledge,
+  usd,
+} from "../valuationWorld.ts";
 import { emptyMeter, type Meter } from "../../../server/protocol/telemetry/meter.ts";
 
 const HOUR_SEC = 3600n;
@@ -15,7 +24,7 @@ async function deployed() {
   const meters = await ethers.deployContract("MockMeters");
   const authority = await deployAuthority();
   const valuation = await ethers.deployContract("Valuation", [
-    ...([authority, lots, meters, ethers.ZeroAddress, ethers.ZeroAddress, LIMITS] as const),
+    ...([authority, lots, meters, ethers.ZeroAddress, ethers.ZeroAddress, MAX_AGE_SEC] as const),
   ]);
   const lot = {
     siteId: 1,

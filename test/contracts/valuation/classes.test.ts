@@ -15,7 +15,7 @@ import {
   type EnforcementWorld,
 } from "../enforcementWorld.ts";
 import { classesOf } from "../valuationModel.ts";
-import { BASE_RATE, EVIDENCE, LIMITS, RECEIVABLES, SPREADS } from "../valuationWorld.ts";
+import { BASE_RATE, EVIDENCE, RECEIVABLES, SPREADS } from "../valuationWorld.ts";
 import { setUpOnce } from "../setUpOnce.ts";
 
 const DAY_SEC = 86_400n;
@@ -185,7 +185,7 @@ describe("Facility: what enforcement would give the classes", () => {
     async function valued() {
       const { ethers, registryAdmin, registry, meters, leases, facility, networkHelpers } = w;
       const index = await ethers.deployContract("MockIndex");
-      const seat = [registryAdmin, registry, meters, leases, index, { ...LIMITS, maxAgeSec: 2n * DAY_SEC }] as const;
+      const seat = [registryAdmin, registry, meters, leases, index, 2n * DAY_SEC] as const;
       const valuation = await ethers.deployContract("Valuation", [...seat]);
       await valuation.setHaircuts(EVIDENCE, RECEIVABLES);
       await valuation.setDiscount(BASE_RATE, SPREADS);

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { deployAuthority, WAD } from "../marketsWorld.ts";
-import { DAY_SEC, deployValuation, ethers, LIMITS, MODEL, networkHelpers, pledge } from "../valuationWorld.ts";
+import { DAY_SEC, deployValuation, ethers, MAX_AGE_SEC, MODEL, networkHelpers, pledge } from "../valuationWorld.ts";
 
 const { time } = networkHelpers;
 const NO_DATA = "No data present";
@@ -13,7 +13,7 @@ async function deployClass(decimals = 6, sequencer: string = ethers.ZeroAddress)
   const letting = await ethers.deployContract("MockLetting");
   const index = await ethers.deployContract("MockIndex");
   const authority = await deployAuthority();
-  const valuation = await ethers.deployContract("Valuation", [authority, seams, seams, letting, index, LIMITS]);
+  const valuation = await ethers.deployContract("Valuation", [authority, seams, seams, letting, index, MAX_AGE_SEC]);
   const share = await ethers.deployContract("MockShare", [loan, 18]);
   await share.mint(admin!, 100n * WAD);
   await seams.addClass(share, 0);

@@ -6,7 +6,7 @@ import {
   deployValuation,
   ethers,
   EVIDENCE,
-  LIMITS,
+  MAX_AGE_SEC,
   MODEL,
   networkHelpers,
   pledge,
@@ -25,7 +25,7 @@ describe("Valuation: inputs", () => {
     it("refuses to be deployed without an age, a move or a hold", async () => {
       const { authority, seams, letting, index, valuation } = await networkHelpers.loadFixture(deployValuation);
       for (const name of ["maxAgeSec", "maxMoveBps", "holdSec"] as const) {
-        const limits = { ...LIMITS, [name]: 0n };
+        const limits = { ...MAX_AGE_SEC, [name]: 0n };
         await expect(ethers.deployContract("Valuation", [authority, seams, seams, letting, index, limits]))
           .to.be.revertedWithCustomError(valuation, "Valuation_BadLimits")
           .withArgs(limits.maxAgeSec, limits.maxMoveBps, limits.holdSec);
@@ -34,7 +34,7 @@ describe("Valuation: inputs", () => {
 
     it("starts at its worst: every haircut whole, every rate the highest", async () => {
       const { authority, seams, letting, index } = await networkHelpers.loadFixture(deployValuation);
-      const own = await ethers.deployContract("Valuation", [authority, seams, seams, letting, index, LIMITS]);
+      const own = await ethers.deployContract("Valuation", [authority, seams, seams, letting, index, MAX_AGE_SEC]);
       for (let i = 0; i < 5; ++i) {
         expect(await own.evidenceHaircutBps(i)).to.equal(10_000n);
         expect(await own.receivablesHaircutBps(i)).to.equal(10_000n);

@@ -23,7 +23,7 @@ import {
   pledge,
   RECEIVABLES,
   SPREADS,
-  LIMITS,
+  MAX_AGE_SEC,
   MODEL,
   usd,
   type ValuationWorld,
@@ -32,7 +32,7 @@ import {
 
 const RATED_SEC = 400n * DAY_SEC;
 const LAPSE_SEC = 30n * DAY_SEC;
-const RULES = { maxAgeSec: LIMITS.maxAgeSec, ageHaircutsBps: RECEIVABLES.map(BigInt) };
+const RULES = { maxAgeSec: MAX_AGE_SEC, ageHaircutsBps: RECEIVABLES.map(BigInt) };
 
 describe("Valuation: let lots", () => {
   let world: ValuationWorld;

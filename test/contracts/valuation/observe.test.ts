@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { deployAuthority } from "../marketsWorld.ts";
-import { DAY_SEC, ethers, LIMITS, networkHelpers } from "../valuationWorld.ts";
+import { DAY_SEC, ethers, MAX_AGE_SEC, networkHelpers } from "../valuationWorld.ts";
 
 const { time } = networkHelpers;
 const HOUR_SEC = 3600n;
@@ -19,7 +19,7 @@ async function deployed() {
     meters,
     none,
     none,
-    LIMITS,
+    MAX_AGE_SEC,
   ]);
   const kit = { siteId: 1, operator: admin!, gpuCount: GPUS, tdpW: 700, identityRoot: ethers.ZeroHash };
   const lot = { ...kit, modelId: ethers.id("H100"), costAssets: 1, commissionedAt: 1 };
@@ -118,7 +118,7 @@ describe("Valuation: observe", () => {
         seams,
         none,
         none,
-        LIMITS,
+        MAX_AGE_SEC,
       ]);
       await seams.setAvailable(1, epochTo(w.dayAt), 21n * GPU_DAY_SEC);
       await own.observe(1, w.dayAt);

@@ -15,7 +15,7 @@ import {
   deployFacility,
   ethers,
   leaseOf,
-  LIMITS,
+  MAX_AGE_SEC,
   networkHelpers,
   observe,
   OBSERVED_GPU_SEC,
@@ -228,7 +228,7 @@ describe("Valuation: random deals", () => {
     it(`deal ${number}: ${deal.lots.length} lots`, async () => {
       const { world, facts, nowAt } = await play(deal);
       const { valuation, seams, letting } = world;
-      const rules = { maxAgeSec: LIMITS.maxAgeSec, ageHaircutsBps: deal.receivablesBps.map(BigInt) };
+      const rules = { maxAgeSec: MAX_AGE_SEC, ageHaircutsBps: deal.receivablesBps.map(BigInt) };
       const lots = facts.map((fact) => worthOf(fact, nowAt, rules));
       for (const { lease } of facts) seen.set(lease?.kind ?? "none", (seen.get(lease?.kind ?? "none") ?? 0) + 1);
       countedCount += lots.filter(({ contractedAssets }) => contractedAssets > 0n).length;
