@@ -29,7 +29,7 @@ export const TASKS = [
     .addOption(text("confirmations", "The blocks until a transaction counts as final"))
     .addFlag({
       name: "guarded",
-      description: "Refuse unsafe facilities, and close lending, the vault, GPU-hours and power",
+      description: "Refuse unsafe facilities, and close lending, GPU-hours and power",
     })
     .addFlag({ name: "dryRun", description: "Show the cost, but send nothing" })
     .addFlag(JSON_FLAG)

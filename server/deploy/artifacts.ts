@@ -20,7 +20,7 @@ export interface Artifact {
 
 const ARTIFACTS = join(import.meta.dirname, "../../artifacts");
 /** The place of a library's address. */
-export const LINK = /__\$\w{34}\$__/g;
+const LINK = /__\$\w{34}\$__/g;
 
 /** Whether a creation begins with some code, whatever stands in the places of its libraries. */
 export function isCodeOf(creation: string, bytecode: string): boolean {

@@ -1,22 +1,40 @@
 import type { Signer } from "ethers";
 
+import type { VaultOffice } from "../older/vaultAccess.ts";
 import { INTERFACES, send } from "../protocol/contracts.ts";
+import { vaultsOf } from "../protocol/currencies.ts";
 import type { Addresses, Deployment } from "../protocol/deployment.ts";
-import { FUNCTIONS, OFFICES, ROLES, roleCalls, type Governed, type Office } from "./governance.ts";
+import { isOlderSystem } from "../protocol/released.ts";
+import {
+  ALL_OFFICES,
+  ALL_ROLES,
+  FUNCTIONS,
+  OFFICES,
+  ROLES,
+  roleCalls,
+  type AnyOffice,
+  type Governed,
+  type Office,
+} from "./governance.ts";
 
 /** The account that holds each office after the hand-over. The security agent may be appointed later. */
-export type Seats = Readonly<Record<Exclude<Office, "AGENT">, string> & { AGENT?: string }>;
+export type Seats = Readonly<Record<Exclude<Office, "AGENT">, string> & Partial<Record<"AGENT" | VaultOffice, string>>>;
+
+/** The offices of a deployment, the administrator's first. An older one also has those of its vaults. */
+export function selectOffices(addresses: Pick<Addresses, "vault">): readonly AnyOffice[] {
+  return isOlderSystem(addresses) ? ALL_OFFICES : OFFICES;
+}
 
 /** The offices that have an account, each with that account. */
-export function filledSeats(seats: Seats): { office: Office; account: string }[] {
-  return OFFICES.flatMap((office) => {
+export function filledSeats(seats: Seats): { office: AnyOffice; account: string }[] {
+  return ALL_OFFICES.flatMap((office) => {
     const account = seats[office];
     return account === undefined ? [] : [{ office, account }];
   });
 }
 
 /** What the hand-over needs to know of a deployment. */
-type Place = Pick<Deployment, "addresses" | "facilities">;
+type Place = Pick<Deployment, "addresses" | "facilities" | "vaults">;
 
 interface GovernedTarget {
   readonly contract: Governed;
@@ -51,8 +69,8 @@ function clonesOf(facility: string, classTokens: readonly string[]): GovernedTar
  * administrator can give functions their roles. Until then only the administrator can call the restricted functions of
  * the facility and its tokens, after its own delay.
  */
-export function facilityCalls(facility: string, classTokens: readonly string[], hasWorkout = true): string[] {
-  return clonesOf(facility, classTokens).flatMap(({ contract, target }) => roleCalls(contract, target, hasWorkout));
+export function facilityCalls(facility: string, classTokens: readonly string[]): string[] {
+  return clonesOf(facility, classTokens).flatMap(({ contract, target }) => roleCalls(contract, target));
 }
 
 /** The call after which every change to a contract's access rules waits, even for an administrator without a delay. */
@@ -76,11 +94,14 @@ export function handOverCall(deployment: Place, deployer: string, seats: Seats):
   const calls = [
     ...deployment.facilities.flatMap(({ address, classTokens }) => facilityCalls(address, classTokens)),
     ...governedTargets(deployment).map(({ target }) => adminDelayCall(target)),
+    ...vaultsOf(deployment).map(({ address }) => adminDelayCall(address)),
     ...filledSeats(seats).map(({ office, account }) =>
-      call("grantRole", [ROLES[office].roleId, account, ROLES[office].delaySec]),
+      call("grantRole", [ALL_ROLES[office].roleId, account, ALL_ROLES[office].delaySec]),
     ),
     // The administrator's role is revoked last, because it is needed to revoke the others.
-    ...OFFICES.toReversed().map((office) => call("revokeRole", [ROLES[office].roleId, deployer])),
+    ...selectOffices(deployment.addresses)
+      .toReversed()
+      .map((office) => call("revokeRole", [ALL_ROLES[office].roleId, deployer])),
   ];
   return call("multicall", [calls]);
 }

@@ -33,12 +33,8 @@ export async function readImplementations(
   return { facilityImplementation: facility, classTokenImplementation: token };
 }
 
-/**
- * Adds the implementations to the facilities that lack them. Programs up to 0.6.0 refuse a file with these fields, so a
- * deployment gets them only with its telemetry feed, which those programs refuse too.
- */
+/** Adds the implementations to the facilities that lack them. */
 export async function withImplementations(node: Node, deployment: Deployment): Promise<Deployment> {
-  if (deployment.addresses.lotFeed === undefined) return deployment;
   const facilities: Deployment["facilities"] = [];
   for (const one of deployment.facilities)
     facilities.push(one.facilityImplementation ? one : { ...one, ...(await readImplementations(node, one)) });

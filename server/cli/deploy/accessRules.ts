@@ -3,7 +3,6 @@ import { Contract } from "ethers";
 import { ROLES, restrictionsOf, type Restriction } from "../../deploy/governance.ts";
 import { governedTargets } from "../../deploy/handover.ts";
 import { facilitiesOf } from "../../exit/places.ts";
-import { lacksFunction } from "../../older/marks.ts";
 import { OWNERLESS_CREATIONS, PERMITS } from "../../protocol/permits.ts";
 import { ADMIN_ROLE_ID } from "../../protocol/restricted.ts";
 import type { Governance } from "../govern/authority.ts";
@@ -49,7 +48,7 @@ async function contractChangesOf(
   const functions = restrictionsOf(contract).map(async (restriction) => {
     const roleId = await authority.getTargetFunctionRole(target, restriction.selector);
     return (
-      !(await isExpected(restriction, roleId, managed)) &&
+      !isExpected(restriction, roleId) &&
       `${contract}.${restriction.name} at ${target} is for ${roleName(roleId)}, not for ${restriction.role}`
     );
   });
@@ -68,11 +67,11 @@ async function contractChangesOf(
 
 /**
  * A function without a role is the administrator's, which keeps contracts and the guardian from calling it. That is as
- * deployed only for a facility or a token that still waits for its roles, and for a function that an older contract lacks.
+ * deployed only for a facility or a token that still waits for its roles.
  */
-async function isExpected({ contract, name, selector, role }: Restriction, roleId: bigint, managed: Contract) {
+function isExpected({ contract, name, role }: Restriction, roleId: bigint): boolean {
   if (roleId === ROLES[role].roleId) return true;
   if (roleId === PERMITS.CLOSED.roleId) return OWNERLESS_CREATIONS.some((one) => one === name);
   if (roleId !== ADMIN_ROLE_ID) return false;
-  return contract === "facility" || contract === "classToken" || (await lacksFunction(managed, selector));
+  return contract === "facility" || contract === "classToken";
 }

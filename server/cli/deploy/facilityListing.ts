@@ -1,8 +1,6 @@
 import { ZeroAddress, id } from "ethers";
 
-import { formerLeasesBefore, formerWarnings } from "../../actions/formerLeases.ts";
 import { compareLeaseTimes } from "../../actions/sponsor/leaseTiming.ts";
-import { hasOlderFactory } from "../../actions/sponsor/platform.ts";
 import { Failure } from "../../base/failure.ts";
 import { inTurn } from "../../chain/events.ts";
 import { amountIn } from "../../deploy/parameters.ts";
@@ -10,7 +8,7 @@ import { assetsOf } from "../../model/dealFigures.ts";
 import { dollarCostOf, type Deal } from "../../model/dealFile.ts";
 import { sum } from "../../protocol/bigints.ts";
 import { countryText } from "../../protocol/bytes.ts";
-import { CAUTION_WORDS, cautionsOf } from "../../protocol/financing/cautions.ts";
+import { CAUTION_WORDS, cautionsOf, type Caution } from "../../protocol/financing/cautions.ts";
 import { listableLeaseOf, type Listing } from "../../protocol/financing/listing.ts";
 import { idsUpTo, readInPages } from "../../protocol/pages.ts";
 import { formatAssets } from "../../protocol/units.ts";
@@ -26,13 +24,6 @@ export async function chooseListings(
   namedIds: readonly bigint[] | undefined,
 ): Promise<Listing[]> {
   const { contracts } = governance;
-  if (await hasOlderFactory(governance)) {
-    if ((namedIds ?? []).length === 0 && deal.paymentDates === undefined) return [];
-    throw new Failure(
-      "Deploy_OlderContracts",
-      "the contracts of this deployment are from before version 0.3.0, and take neither --lots nor a deal's paymentDates; leave them out, or make a new deployment",
-    );
-  }
   const lotCount = await contracts.registry.lotCount();
   for (const lotId of namedIds ?? [])
     if (lotId > lotCount || (await contracts.registry.isRetired(lotId)))
@@ -78,12 +69,10 @@ export function listingsIn(text: string | undefined): Listing[] {
   });
 }
 
-const REMEDIES = {
-  OlderContracts: "Only a new deployment has today's contracts.",
+const REMEDIES: Partial<Record<Caution, string>> = {
   NothingListed: "To list them, register the lots and open their leases first, and name the lots with --lots.",
   NoReserve: "Set reserve.initial in the deal file.",
   NoLtvCovenant: "Set covenants.maxLtvBps in the deal file.",
-  NoBonds: "Only a new deployment can require them.",
 };
 
 /** What the facility would lack, and where its listing falls short of the deal. */
@@ -93,19 +82,17 @@ export async function warningsOf(
   asset: string,
   listings: readonly Listing[],
 ): Promise<string[]> {
-  const isOlder = await hasOlderFactory(governance);
   const cautions = cautionsOf({
-    isOlder,
-    needsBonds: !isOlder,
+    isOlder: false,
+    needsBonds: true,
     listedLotCount: listings.length,
     hasReserve: assetsOf(deal.reserve.initial) > 0n,
     hasLtvCovenant: deal.covenants.maxLtvBps > 0,
   });
-  const lacks = cautions.map((caution) => `${CAUTION_WORDS[caution].en} ${REMEDIES[caution]}`);
+  const lacks = cautions.map((caution) => `${CAUTION_WORDS[caution].en} ${REMEDIES[caution]!}`);
   if (listings.length === 0) return lacks;
-  const former = formerWarnings(await formerLeasesBefore(governance, listings, asset)).map(({ en }) => en);
   const late = (await compareLeaseTimes(governance, deal, listings)).map(({ en }) => en);
-  return [...lacks, ...former, ...(await shortfallsOf(governance, deal, asset, listings)), ...late];
+  return [...lacks, ...(await shortfallsOf(governance, deal, asset, listings)), ...late];
 }
 
 async function shortfallsOf(

@@ -2,7 +2,7 @@ import { Transaction, ZeroAddress, dataSlice, id, keccak256, type Interface, typ
 
 import type { FacilityOptions } from "../../deploy/facility.ts";
 import { Failure } from "../../base/failure.ts";
-import { INTERFACES } from "../../protocol/contracts.ts";
+import { INTERFACES, interfacesOf } from "../../protocol/contracts.ts";
 import { CREATION_TOPICS, rebuildCreation } from "../../protocol/financing/creationCall.ts";
 import { isNonceMined, minedReceipt } from "../../protocol/mined.ts";
 import { searchedLogs, type EventFilter } from "../../protocol/searches.ts";
@@ -92,8 +92,8 @@ function createdIn(logs: readonly Log[], creation: string): Created | undefined 
 
 /** Whether the chain shows the effect of a call of `buildFacility` or `facilityCalls`, other than the creation. */
 export async function hasEffect(governance: Governance, { to, data }: OfficeCall, fromBlock: number): Promise<boolean> {
-  const { authority, valuation, registry, markets, vault } = governance.contracts;
-  const code: Interface = INTERFACES[contractBy(governance.deployment, to)!.kind!];
+  const { authority, valuation, registry, markets } = governance.contracts;
+  const code: Interface = interfacesOf(governance.deployment.addresses)[contractBy(governance.deployment, to)!.kind!];
   const { name, args } = code.parseTransaction({ data })!;
   const subject = String(args[0]);
   switch (name) {
@@ -103,9 +103,6 @@ export async function hasEffect(governance: Governance, { to, data }: OfficeCall
       return (await registry.models(id(subject))).tdpW !== 0n;
     case "createMarket": // anyone can have done that
       return (await markets.idToMarketParams(keccak256(dataSlice(data, 4)))).loanToken !== ZeroAddress;
-    case "list":
-      return (await vault.holdingOf(await governance.contracts.facility(subject).classToken(args[1] as bigint)))
-        .isListed;
     case "setTargetFunctionRole": {
       const roles = await Promise.all(
         (args[1] as string[]).map((one) => authority.getTargetFunctionRole(subject, one)),

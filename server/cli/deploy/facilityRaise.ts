@@ -2,7 +2,6 @@ import { recordOf } from "../../actions/operator/price.ts";
 import { calendarOf } from "../../model/dealTerms.ts";
 import type { Deal } from "../../model/dealFile.ts";
 import { utcText } from "../../protocol/calendar.ts";
-import { answerOr } from "../../protocol/contracts.ts";
 import { DRAW_SEC } from "../../protocol/deal.ts";
 import type { Listing } from "../../protocol/financing/listing.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
@@ -18,9 +17,8 @@ interface Raise {
   readonly listings: readonly Listing[];
 }
 
-/** A run that version 0.6.0 or an earlier one began has no such option, and must make the call that it proposed. */
-export function raiseEndIn(deal: Deal, options: StepState["options"]): number {
-  return Number(options["raiseUntil"] ?? calendarOf(deal).fundedAt);
+export function raiseEndIn(options: StepState["options"]): number {
+  return Number(options["raiseUntil"]);
 }
 
 /** The raise of a facility that was created in another way. */
@@ -41,17 +39,17 @@ export async function keptRentWarnings(
   const { leases } = governance.contracts;
   const raise: Raise =
     created === undefined
-      ? { ...calendarOf(deal), raiseUntilAt: raiseEndIn(deal, options), listings: listingsIn(options["listings"]) }
+      ? { ...calendarOf(deal), raiseUntilAt: raiseEndIn(options), listings: listingsIn(options["listings"]) }
       : await createdRaiseOf(governance, created);
   const drawUntilAt = Math.min(raise.firstPaymentAt, raise.raiseUntilAt + DRAW_SEC);
   const warnings: string[] = [];
   for (const { lotId, leaseId } of raise.listings.filter((listing) => listing.leaseId !== 0n)) {
-    const { terms, status } = await leases.lease(leaseId);
+    const { status } = await leases.lease(leaseId);
     for (let period = status.settledCount; period < status.endCount; period++) {
       // The report of the period's last hour is Final a day later.
       const invoiceAt = Number((await leases.periodAt(leaseId, period)).untilAt) + DAY_SEC;
       if (invoiceAt > drawUntilAt) break;
-      if ((await answerOr(leases.rentAt(leaseId, period), terms.baseRentAssets)) === 0n) continue;
+      if ((await leases.rentAt(leaseId, period)) === 0n) continue;
       warnings.push(
         `The sponsor can draw on lot ${lotId} until ${utcText(BigInt(drawUntilAt))}, but rent of lease ${leaseId} can be invoiced from ${utcText(BigInt(invoiceAt))}. Rent that is invoiced before the draw does not go to the facility, and the price stays the same. Tell the subscribers, or create the facility from a deal that starts with its leases.`,
       );

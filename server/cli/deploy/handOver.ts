@@ -1,11 +1,18 @@
 import type { Command } from "commander";
 
-import { CONTRACT_ROLES, OFFICES, ROLES, delayText, type Office } from "../../deploy/governance.ts";
-import { filledSeats, handOverCall, type Seats } from "../../deploy/handover.ts";
+import {
+  ALL_OFFICES,
+  ALL_ROLES,
+  CONTRACT_ROLES,
+  OFFICES,
+  ROLES,
+  delayText,
+  type AnyOffice,
+} from "../../deploy/governance.ts";
+import { filledSeats, handOverCall, selectOffices, type Seats } from "../../deploy/handover.ts";
 import { Failure } from "../../base/failure.ts";
 import { unreadableText } from "../../base/unreadable.ts";
 import { readJsonFile } from "../../base/jsonFile.ts";
-import { lacksWorkout } from "../../older/marks.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { typedAccount } from "../../wording/typedAddress.ts";
 import { withContext } from "../commandContext.ts";
@@ -19,19 +26,25 @@ import { demandPayable, plain } from "./run.ts";
 export async function handOverOffices(flags: HandOverFlags, command: Command): Promise<void> {
   const seats = readSeats(flags.seats);
   await withContext(flags, command, async ({ deployment, provider, contracts, signer, sender: open }) => {
-    const own = OFFICES.find((office) => seats[office] === signer.address);
+    const filled = filledSeats(seats);
+    const lacking = filled.filter(({ office }) => !selectOffices(deployment.addresses).includes(office));
+    if (lacking.length > 0)
+      throw new Failure(
+        "Deploy_BadSeats",
+        `${flags.seats} names roles of a vault, and this deployment has none; remove ${lacking.map(({ office }) => office).join(", ")} from the file`,
+      );
+    const own = filled.find(({ account }) => account === signer.address)?.office;
     if (own !== undefined)
       throw new Failure(
         "Deploy_BadSeats",
         `${flags.seats}: ${own} is the deployer itself, which keeps no role; name another account`,
       );
-    if (seats.AGENT === undefined && !(await lacksWorkout("vault", contracts.vault)))
+    if (seats.AGENT === undefined)
       process.stderr.write(
         `Warning: ${flags.seats} names no AGENT. Nobody can grant a standstill until the administrator has appointed one with \`rackbond govern grant AGENT ADDRESS\`, which takes ${delayText(ROLES.ADMIN.delaySec)}.\n`,
       );
-    const filled = filledSeats(seats);
     const shown = Object.fromEntries(
-      filled.map(({ office, account }) => [office, `${account}, delay: ${delayText(ROLES[office].delaySec)}`]),
+      filled.map(({ office, account }) => [office, `${account}, delay: ${delayText(ALL_ROLES[office].delaySec)}`]),
     );
     // The hand-over must not be reported as failed because a node does not serve old events.
     const warnOfOthers = () =>
@@ -79,7 +92,7 @@ async function warnOfOtherHolders(governance: Governance, seats: Seats, deployer
     [
       ...filledSeats(seats).map(({ office, account }) => `${office} ${account}`),
       // The hand-over revokes these, but a dry run still finds them.
-      ...OFFICES.map((office) => `${office} ${deployer}`),
+      ...selectOffices(addresses).map((office) => `${office} ${deployer}`),
       ...Object.entries(CONTRACT_ROLES).flatMap(([role, names]) => names.map((name) => `${role} ${addresses[name]}`)),
     ].map((holder) => holder.toLowerCase()),
   );
@@ -93,12 +106,12 @@ async function warnOfOtherHolders(governance: Governance, seats: Seats, deployer
   return others;
 }
 
-async function holds({ authority }: Contracts, office: Office, account: string): Promise<boolean> {
-  const { isMember } = await authority.hasRole(ROLES[office].roleId, account);
+async function holds({ authority }: Contracts, office: AnyOffice, account: string): Promise<boolean> {
+  const { isMember } = await authority.hasRole(ALL_ROLES[office].roleId, account);
   return isMember;
 }
 
-/** The accounts in a file such as {"ADMIN": "0x…", …}. Each office but AGENT has to be named. */
+/** The accounts in a file such as {"ADMIN": "0x…", …}. Each office has to be named, except AGENT and those of an older vault. */
 export function readSeats(file: string): Seats {
   let json: unknown;
   try {
@@ -107,14 +120,15 @@ export function readSeats(file: string): Seats {
     throw new Failure("Config_Seats", unreadableText(file, error));
   }
   const given = Object(json) as Record<string, unknown>;
-  const named = OFFICES.filter((office) => office !== "AGENT" || office in given);
+  const required: readonly AnyOffice[] = OFFICES.filter((office) => office !== "AGENT");
+  const named = ALL_OFFICES.filter((office) => required.includes(office) || office in given);
   const accounts = new Map(named.map((office) => [office, typedAccount(String(given[office])).value]));
   const faults = [
     ...named
       .filter((office) => accounts.get(office) === undefined)
       .map((office) => `${office} has no valid address${causeOf(given[office])}`),
     ...Object.keys(given)
-      .filter((name) => !OFFICES.includes(name as Office))
+      .filter((name) => !ALL_OFFICES.includes(name as AnyOffice))
       .map((name) => `${name} is no role`),
   ];
   if (faults.length > 0)

@@ -12,24 +12,9 @@ import type { StepState } from "./state.ts";
 
 /** The addresses that a state has, and whether it created a contract with other code than this build's. */
 export async function readBuild(
-  state: StepState,
+  { deployer, steps, openStep, signed }: StepState,
   options: SystemOptions,
 ): Promise<{ addresses: Addresses; isOtherBuild: boolean }> {
-  const { result, isOtherBuild } = await readSteps(state, async (reader): Promise<Addresses> => {
-    const addresses = await placeContracts(reader, options);
-    const lotFeed = await placeFeed(reader, addresses.telemetry);
-    return lotFeed === ZeroAddress ? addresses : { ...addresses, lotFeed };
-  });
-  const { currencies: _currencies, referenceRates: _rates, ...placed } = result;
-  // The factory of a version that listed no dollar has created neither of the two.
-  return { addresses: state.steps.some(({ name }) => name === "dollar") ? result : placed, isOtherBuild };
-}
-
-/** Runs some work on the contracts that a state has, without sending anything, and compares their code. */
-export async function readSteps<Result>(
-  { deployer, steps, openStep, signed }: StepState,
-  work: (reader: Builder) => Promise<Result>,
-): Promise<{ result: Result; isOtherBuild: boolean }> {
   const differing: string[] = [];
   const reader: Builder = {
     deployer,
@@ -41,8 +26,9 @@ export async function readSteps<Result>(
     },
     call: () => Promise.resolve(),
   };
-  const result = await work(reader);
-  return { result, isOtherBuild: differing.length > 0 };
+  const placed = await placeContracts(reader, options);
+  const lotFeed = await placeFeed(reader, placed.telemetry);
+  return { addresses: { ...placed, lotFeed }, isOtherBuild: differing.length > 0 };
 }
 
 /** A state in which no step counts as done. The steps stay in it under other names, for their nonces and their cost. */

@@ -14,6 +14,6 @@ export interface StatusFlags {
 /** `rackbond deploy status`: says where a network stands. It only reads. */
 export async function status({ api, rpc, deployment: file, allowPrivate, json }: StatusFlags): Promise<void> {
   const [deployment, listFile] = file === undefined ? [] : [readDeployment(file), cardListBeside(file)];
-  const { lines } = await checkNetwork({ api, rpc, deployment, listFile, allowPrivate, checksVaults: true });
+  const { lines } = await checkNetwork({ api, rpc, deployment, listFile, allowPrivate });
   printChecks(lines, json === true);
 }

@@ -3,7 +3,6 @@ import { formatUnits } from "ethers";
 import { readTokenStatus } from "../../actions/stablecoin/tokenStatus.ts";
 import { Failure } from "../../base/failure.ts";
 import { inTurn } from "../../chain/events.ts";
-import { slashesFallenCounters } from "../../older/marks.ts";
 import {
   buildBondCheck,
   buildCheckApproval,
@@ -28,19 +27,6 @@ interface Coming {
   readonly bondId: string;
   /** `leaving`: the bond has enough money only with what its owners have given notice for. */
   readonly state: "standing" | "leaving" | "short";
-}
-
-const OLDER_FAULTS =
-  "With this deployment's Faults, oracles that leave can have their successors slashed. Replace it first, with `rackbond deploy faults`.";
-
-/** A warning for a change of the oracles beside the Faults of 0.9.0 or earlier. */
-export async function warnOfOlderFaults(
-  { contracts, deployment }: Governance,
-  acts: readonly Act[],
-): Promise<Additions> {
-  const act = findAppointment(deployment.addresses.telemetry, acts);
-  const isExposed = act !== undefined && act.verb !== "cancel" && (await listComing(contracts, act)).length > 0;
-  return { calls: [], warnings: isExposed && (await slashesFallenCounters(contracts.faults)) ? [OLDER_FAULTS] : [] };
 }
 
 function findAppointment(telemetry: string, acts: readonly Act[]): Act | undefined {

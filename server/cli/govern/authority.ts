@@ -76,7 +76,9 @@ export async function accessOf(governance: Governance, account: string, call: Of
 /** The role and the least delay of a call. The access manager has no view that tells them for its own functions. */
 async function ruleOf(governance: Governance, { to, data }: OfficeCall): Promise<[roleId: bigint, leastSec: bigint]> {
   const { authority } = governance.contracts;
-  const own = isAuthority(governance, to) ? officeFunctionOf("authority", data)?.fragment.name : undefined;
+  const own = isAuthority(governance, to)
+    ? officeFunctionOf("authority", data, governance.deployment.addresses)?.fragment.name
+    : undefined;
   if (own === undefined || dataLength(data) < 36)
     return [await authority.getTargetFunctionRole(to, data.slice(0, 10).padEnd(10, "0")), 0n];
   if (own === "grantRole" || own === "revokeRole") return [await authority.getRoleAdmin(dataSlice(data, 28, 36)), 0n];

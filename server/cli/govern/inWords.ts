@@ -5,10 +5,13 @@ import { isBondCheck } from "../../protocol/bondChecks.ts";
 import { printable } from "../../protocol/printable.ts";
 import { attestationInWords } from "./attestations.ts";
 import type { Governance, OfficeCall } from "./authority.ts";
-import { warnOfAdmittedTable } from "./callPrices.ts";
 import { unsafeLendingWords } from "./lending.ts";
+import { isRefusedOpening } from "./newBusiness.ts";
 import { isRecording } from "./resolution.ts";
 import { unwindingInWords, unwoundBy } from "./unwinding.ts";
+
+const NEW_BUSINESS =
+  "This call begins new business on contracts of version 0.10.0 or earlier, which have known losses. Do not sign it, and cancel its proposal if that is open.";
 
 /**
  * The sentences of a facility's creation or unwinding, an attested lot, a model, a curve, a safeguard, or an unsafe
@@ -36,7 +39,7 @@ export async function inWordsOf(
     if (attested !== undefined) return attested;
     const [unfrozen] = await unfrozenWarnings(governance, call);
     if (unfrozen !== undefined) return { WARNING: unfrozen.en };
-    const unsafe = (await unsafeLendingWords(governance, call)) ?? (await warnOfAdmittedTable(governance, call));
+    const unsafe = await unsafeLendingWords(governance, call);
     if (unsafe !== undefined) return { WARNING: unsafe };
     let clauses = await clausesOf(governance, call, models);
     // A model outside the catalogue appears as its hash. Only then are the registry's events searched for its name.
@@ -44,7 +47,9 @@ export async function inWordsOf(
       const added = (await modelNames(governance)).map((name) => printable(name));
       clauses = await clausesOf(governance, call, [...(models ?? []), ...added]);
     }
-    return clauses.length === 0 ? undefined : Object.fromEntries(clauses.map(({ label, text }) => [label.en, text.en]));
+    const words = Object.fromEntries(clauses.map(({ label, text }) => [label.en, text.en]));
+    if (await isRefusedOpening(governance, call)) return { WARNING: NEW_BUSINESS, ...words };
+    return clauses.length === 0 ? undefined : words;
   } catch {
     // One proposal must not hide the others.
     return { WARNING: "This call cannot be put into words: it is malformed, or the chain did not show what it names." };

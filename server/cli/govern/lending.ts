@@ -11,6 +11,7 @@ import { lacksCreationRole } from "../../older/marks.ts";
 import { answerOr, contractsAt, INTERFACES } from "../../protocol/contracts.ts";
 import { MissingHistory } from "../../protocol/history.ts";
 import { PERMITS, selectorOf } from "../../protocol/permits.ts";
+import { isOlderSystem } from "../../protocol/released.ts";
 import { ADMIN_ROLE_ID } from "../../protocol/restricted.ts";
 import { allEvents, countEvents } from "../../protocol/systemEvents.ts";
 import type { Governance, OfficeCall } from "./authority.ts";
@@ -39,18 +40,14 @@ export interface LendingReview {
   readonly faults: readonly string[];
 }
 
-/**
- * Whether `deploy --guarded` made this deployment. An administrator can close the factory of any deployment, so that mark
- * is enough only for the versions that enabled no lower LLTV.
- */
+/** Whether `deploy --guarded` made this deployment, of a version that can open its lending. Only that enables the lower LLTV. */
 export async function isGuarded({ contracts: { authority, facilities, markets } }: Governance): Promise<boolean> {
   const [roleId, hasLower, hasUsual] = await Promise.all([
     authority.getTargetFunctionRole(facilities, selectorOf(PERMITS.CLOSED)),
     markets.isLltvEnabled(GUARDED_LLTV_WAD),
     markets.isLltvEnabled(LLTV_WAD),
   ]);
-  const isClosed = roleId !== ADMIN_ROLE_ID;
-  return hasLower ? isClosed || !hasUsual : isClosed && (await lacksCreationRole(markets));
+  return hasLower && (roleId !== ADMIN_ROLE_ID || !hasUsual);
 }
 
 /** Reviews the lending of a guarded deployment. It searches all blocks for markets. */
@@ -71,7 +68,7 @@ export async function reviewLending(governance: Governance): Promise<LendingRevi
 /** Why others than the risk manager can create a market, if they can. */
 export async function creationFaultOf(governance: Governance): Promise<string | undefined> {
   const { markets } = governance.contracts;
-  if (await lacksCreationRole(markets))
+  if (isOlderSystem(governance.deployment.addresses) && (await lacksCreationRole(markets)))
     return "these markets are from version 0.6.0 or earlier, so any holder could create one with its own price source and take its deposits; keep lending closed, and make a new deployment to lend";
   if (await keepsCreationToRisk(governance, await markets.authority())) return undefined;
   return `others than the risk manager can create a market with their own price source; have the administrator run \`rackbond govern propose authority.setTargetFunctionRole markets ${MARKET_CREATION.selector} ${MARKET_CREATION.role}\``;
@@ -107,8 +104,6 @@ export async function demandSafeLending(governance: Governance, call: OfficeCall
         `${faults.join(". Also, ")}. Keep lending closed until \`rackbond deploy verify\` gives no such warning`,
       );
   } else {
-    // Older markets ignore the role, so neither call changes who can create one.
-    if (await lacksCreationRole(governance.contracts.markets)) return;
     if (meant.kind === "role" ? meant.roleId !== RISK_ID : !(await keepsCreationToRisk(governance, meant.manager)))
       throw new Failure(
         "Govern_OpenMarkets",
@@ -192,7 +187,7 @@ async function createdMarkets({ provider, deployment }: Governance): Promise<Mar
 
 function lendingCallOf({ deployment }: Governance, { to, data }: OfficeCall): LendingCall | undefined {
   const kind = contractBy(deployment, to)?.kind;
-  const name = `${kind}.${officeFunctionOf(kind, data)?.fragment.name}`;
+  const name = `${kind}.${officeFunctionOf(kind, data, deployment.addresses)?.fragment.name}`;
   if (name === "markets.createMarket") {
     const [params] = INTERFACES.markets.decodeFunctionData("createMarket", data) as unknown as [Params];
     return { kind: "market", market: { id: keccak256(dataSlice(data, 4, 164)), params: paramsOf(params) } };

@@ -3,7 +3,7 @@ import { INTERFACES } from "../../protocol/contracts.ts";
 import { accessOf, type Governance, type OfficeCall } from "./authority.ts";
 import type { Act } from "./transactions.ts";
 
-/** If the acts propose a markdown, says what the guardian can pause, and when each vault needs a suspension. */
+/** If the acts propose a markdown, says what the guardian can pause. */
 export async function markdownWarnings(governance: Governance, from: string, acts: readonly Act[]): Promise<string[]> {
   const { nowAt } = governance;
   let readyAt = 0;

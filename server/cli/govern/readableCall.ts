@@ -1,13 +1,13 @@
-import { formatUnits, id, type Interface, type ParamType } from "ethers";
+import { formatUnits, id, type ParamType } from "ethers";
 
 import { MARKET_CREATION, RESTRICTIONS, delayText } from "../../deploy/governance.ts";
-import { INTERFACES, type ContractName } from "../../protocol/contracts.ts";
+import { INTERFACES } from "../../protocol/contracts.ts";
 import { codeText } from "../../protocol/currencies.ts";
 import { PRINCIPAL_KINDS, STEP_KINDS } from "../../protocol/deal.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import { indexNameOf } from "../../wording/debtTerms.ts";
 import type { OfficeCall } from "./authority.ts";
-import { contractBy, isTimeName, officeFunctionOf, roleName } from "./names.ts";
+import { contractBy, decodeCall, isTimeName, officeFunctionOf, roleName } from "./names.ts";
 import { timeText } from "./outline.ts";
 
 // Decodes a call for those who are asked to sign it. Any bytes give a result: one proposal must not hide the others.
@@ -35,6 +35,7 @@ const APPROVE = INTERFACES.classToken.getFunction("approve").selector;
 const CLONES = ["classToken", "facility"] as const;
 
 export function readableCall(legend: Legend, { to, data }: OfficeCall, depth = 0): ReadableCall {
+  const { addresses } = legend.deployment;
   const contract = contractBy(legend.deployment, to);
   const target = `${to} (${contract?.name ?? "NOT IN THE DEPLOYMENT FILE"})`;
   const isApproval = contract?.name === "asset" && data.startsWith(APPROVE);
@@ -42,8 +43,8 @@ export function readableCall(legend: Legend, { to, data }: OfficeCall, depth = 0
     ? "classToken"
     : contract
       ? contract.kind
-      : CLONES.find((one) => officeFunctionOf(one, data) !== undefined);
-  const decoded = kind !== undefined && depth < MAX_DEPTH ? decode(kind, data) : undefined;
+      : CLONES.find((one) => officeFunctionOf(one, data, addresses) !== undefined);
+  const decoded = kind !== undefined && depth < MAX_DEPTH ? decodeCall(kind, data, addresses) : undefined;
   if (decoded === undefined) return { target, function: "unknown", warning: "this call cannot be decoded", data };
   const { fragment, values, isExact } = decoded;
   const assetDecimalCount = decimalsOf(legend, to, [...values][0]);
@@ -56,7 +57,7 @@ export function readableCall(legend: Legend, { to, data }: OfficeCall, depth = 0
   const readable = {
     target,
     function: fragment.name,
-    purpose: officeFunctionOf(kind, data)?.purpose,
+    purpose: officeFunctionOf(kind, data, addresses)?.purpose,
     arguments: values.length === 0 ? undefined : fields,
   };
   return isExact ? readable : { ...readable, warning: "the call has bytes that these arguments do not show", data };
@@ -68,19 +69,6 @@ function decimalsOf({ deployment, assetDecimalCount }: Legend, to: string, first
   const { asset = addresses.asset } = Object(first) as { asset?: string };
   const vault = vaults.find((one) => one.address.toLowerCase() === to.toLowerCase() || one.asset === asset);
   return vault?.assetDecimalCount ?? (asset === addresses.asset ? assetDecimalCount : undefined);
-}
-
-function decode(kind: ContractName, data: string) {
-  const code: Interface = INTERFACES[kind];
-  try {
-    const parsed = code.parseTransaction({ data });
-    if (parsed === null) return undefined;
-    const { fragment, args: values } = parsed;
-    // Encoding reads every value, so it also throws the errors that the decoder put off.
-    return { fragment, values, isExact: code.encodeFunctionData(fragment, values) === data };
-  } catch {
-    return undefined;
-  }
 }
 
 function fieldsOf(legend: Legend, types: readonly ParamType[], values: readonly unknown[]): Record<string, unknown> {
@@ -126,7 +114,11 @@ function textNote({ deployment }: Legend, { name, type }: ParamType, text: strin
   if (type === "bytes3") return codeText(text);
   if (name === "indexId") return BigInt(text) === 0n ? undefined : indexNameOf(text);
   if (type === "address") return contractBy(deployment, text)?.name;
-  if (type === "bytes4") return [...RESTRICTIONS, MARKET_CREATION].find(({ selector }) => selector === text)?.name;
+  if (type === "bytes4")
+    return (
+      [...RESTRICTIONS, MARKET_CREATION].find(({ selector }) => selector === text)?.name ??
+      officeFunctionOf("vault", text, deployment.addresses)?.fragment.name
+    );
   if (type === "bytes2") return /^[A-Z]{2}$/.exec(Buffer.from(text.slice(2), "hex").toString("latin1"))?.[0];
   return type === "bytes32" ? deployment.indexFeeds.find(({ model }) => id(model) === text)?.model : undefined;
 }

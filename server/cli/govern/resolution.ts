@@ -1,7 +1,8 @@
-import { slashesFallenCounters } from "../../older/marks.ts";
+import { lacksFunction } from "../../older/marks.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import { filingAt } from "../../protocol/filingAt.ts";
 import { MissingHistory } from "../../protocol/history.ts";
+import { isOlderSystem } from "../../protocol/released.ts";
 import { PUBLIC_ROLE_ID } from "../../protocol/restricted.ts";
 import { filingCall, type Filing } from "../../protocol/telemetry/report.ts";
 import { accessOf, type Governance, type OfficeCall } from "./authority.ts";
@@ -14,6 +15,7 @@ import type { Act, Additions } from "./transactions.ts";
 const TELEMETRY = INTERFACES.telemetry;
 const UPHOLD = TELEMETRY.encodeFunctionData("resolve", [false]);
 const RECORD = TELEMETRY.getFunction("record").selector;
+const NEWEST_RECORDED = TELEMETRY.getFunction("newestRecordedEpoch").selector;
 const AGAIN = "former oracles can halt telemetry again with a fault of their own";
 
 export function isRecording({ deployment }: Governance, { to, data }: OfficeCall): boolean {
@@ -25,8 +27,9 @@ export async function planRecording(governance: Governance, from: string, acts: 
   const { contracts, deployment } = governance;
   const { telemetry: to } = deployment.addresses;
   const isUpheld = acts.some((act) => act.verb === "call" && act.to === to && act.data === UPHOLD);
-  // The older Faults halts for a recorded hour too.
-  if (!isUpheld || acts.some((act) => isRecording(governance, act)) || (await slashesFallenCounters(contracts.faults)))
+  if (!isUpheld || acts.some((act) => isRecording(governance, act))) return { calls: [], warnings: [] };
+  // A Faults of 0.9.0 or earlier never calls this view, and halts for a recorded hour too.
+  if (isOlderSystem(deployment.addresses) && (await lacksFunction(contracts.faults, NEWEST_RECORDED)))
     return { calls: [], warnings: [] };
   const { isMember, delaySec } = await accessOf(governance, from, { to, data: RECORD });
   if (!isMember || delaySec > 0) {

@@ -4,26 +4,25 @@ import { demandReportRoom, inventoriedBy } from "../../actions/auditor/reportRoo
 import { demandNoDuplicate } from "../../actions/duplicates/check.ts";
 import { unfrozenWarnings } from "../../actions/staff/lostWallet.ts";
 import { inTurn } from "../../chain/events.ts";
-import { ROLES, delayText, isWorkoutFunction } from "../../deploy/governance.ts";
+import { ROLES, delayText } from "../../deploy/governance.ts";
 import { Failure } from "../../base/failure.ts";
-import { lacksWorkout } from "../../older/marks.ts";
 import { isBondCheck } from "../../protocol/bondChecks.ts";
-import { INTERFACES, contractsAt } from "../../protocol/contracts.ts";
+import { INTERFACES } from "../../protocol/contracts.ts";
+import { demandNewBusiness } from "../../protocol/released.ts";
 import { plain } from "../deploy/run.ts";
 import { demandConsent, isAtTerminal } from "../asking.ts";
 import { deviceLists, type ListSources } from "../deviceLists.ts";
 import { attestationWarnings } from "./attestations.ts";
 import { accessOf, holdersOf, proposalId, type Governance, type OfficeCall } from "./authority.ts";
-import { demandSafeCallPrices } from "./callPrices.ts";
 import { inWordsOf } from "./inWords.ts";
 import { demandSafeLending, lendingCallWarnings } from "./lending.ts";
 import { markdownWarnings } from "./markdown.ts";
-import { contractBy, officeFunctionOf, roleName, type NamedContract } from "./names.ts";
+import { contractBy, officeFunctionOf, roleName } from "./names.ts";
+import { isRefusedOpening } from "./newBusiness.ts";
 import { timeText } from "./outline.ts";
 import { readableCall } from "./readableCall.ts";
 import { isRecording } from "./resolution.ts";
 import { actsOf, authorityCallOf, toAuthority, together, type Act } from "./transactions.ts";
-import { vaultPurchaseWarnings } from "./vaultPurchase.ts";
 import { demandUnwindable, unwoundBy } from "./unwinding.ts";
 
 // What happens before anyone signs: a transaction is described, and tried on the node. Keys, multisigs and dry runs all
@@ -63,10 +62,10 @@ export function windowOf({ expirySec }: Governance, readyAt: number): { earliest
 export async function simulate(governance: Governance, from: string, transaction: OfficeCall): Promise<bigint> {
   const acts = actsOf(governance, transaction);
   for (const act of acts.filter((one) => one.verb !== "cancel" && !isRenouncing(governance, one))) {
+    if (await isRefusedOpening(governance, act)) demandNewBusiness(governance.deployment);
     if (!isBondCheck(governance.deployment.addresses, act) && !isRecording(governance, act))
       await checkAct(governance, from, act);
     await demandSafeLending(governance, act);
-    await demandSafeCallPrices(governance, act);
   }
   await checkEffects(
     governance,
@@ -121,18 +120,13 @@ function isRenouncing(governance: Governance, act: Act): boolean {
 async function checkAct(governance: Governance, from: string, act: Act): Promise<void> {
   const { deployment, contracts, nowAt } = governance;
   const contract = contractBy(deployment, act.to);
-  const found = officeFunctionOf(contract?.kind, act.data);
+  const found = officeFunctionOf(contract?.kind, act.data, deployment.addresses);
   if (contract === undefined || found === undefined)
     throw new Failure(
       "Govern_UnknownCall",
       `the call to ${act.to} is no function of a role in this deployment; if it belongs to a new facility, use the newest deployment file`,
     );
   const name = `${contract.name}.${found.fragment.name}`;
-  if (isWorkoutFunction(found.fragment.name) && (await isBeforeWorkout(governance, contract)))
-    throw new Failure(
-      "Govern_OlderContracts",
-      `${contract.name} is from before version 0.4.0 and has no function ${found.fragment.name}; its code cannot be changed, so that needs a new deployment; make one with: rackbond deploy system`,
-    );
   const { roleId, isMember, delaySec } = await accessOf(governance, from, act);
   if (!isMember)
     throw new Failure(
@@ -158,12 +152,6 @@ async function checkAct(governance: Governance, from: string, act: Act): Promise
   const { wishedAt = 0 } = act;
   if (wishedAt !== 0 && wishedAt < nowAt + delaySec)
     throw new Failure("Govern_TooEarly", `${delay}; name a time after ${timeText(nowAt + delaySec)}`);
-}
-
-function isBeforeWorkout({ contracts, deployment, provider }: Governance, { kind, address }: NamedContract) {
-  if (kind === "facility") return lacksWorkout("facility", contracts.facility(address));
-  const { vault } = kind === "vault" ? contractsAt({ ...deployment.addresses, vault: address }, provider) : contracts;
-  return lacksWorkout("vault", vault);
 }
 
 /** Refuses calls that would do lasting harm, even if the chain takes them. */
@@ -220,8 +208,6 @@ export async function review(
     warnings.push(...(await lendingCallWarnings(governance, act)));
   for (const act of acts.filter(({ verb }) => verb === "propose"))
     warnings.push(...(await unfrozenWarnings(governance, act)).map(({ en }) => en));
-  for (const act of acts.filter(({ verb }) => verb === "call"))
-    warnings.push(...(await vaultPurchaseWarnings(governance, act)).map(({ en }) => en));
   for (const warning of warnings) {
     process.stderr.write(`Warning: ${warning}\n`);
     options.onWarning?.(warning);

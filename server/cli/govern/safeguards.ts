@@ -1,4 +1,4 @@
-import { planBondChecks, warnOfOlderFaults } from "./appointment.ts";
+import { planBondChecks } from "./appointment.ts";
 import type { Governance, OfficeCall } from "./authority.ts";
 import { planRecording } from "./resolution.ts";
 import { actsOf, together } from "./transactions.ts";
@@ -19,11 +19,7 @@ export async function addSafeguards(
   }: { readonly isPrepared?: boolean | undefined; readonly onWarning?: (warning: string) => void } = {},
 ): Promise<OfficeCall> {
   const acts = actsOf(governance, transaction);
-  const plans = [
-    await planRecording(governance, from, acts),
-    await planBondChecks(governance, from, acts),
-    await warnOfOlderFaults(governance, acts),
-  ];
+  const plans = [await planRecording(governance, from, acts), await planBondChecks(governance, from, acts)];
   const calls = plans.flatMap((plan) => plan.calls);
   for (const warning of [
     ...plans.flatMap((plan) => plan.warnings),

@@ -1,21 +1,16 @@
-import { lacksPermits } from "../../older/marks.ts";
-import { contractsAt } from "../../protocol/contracts.ts";
 import type { Switches } from "../../protocol/modules.ts";
 import { holdersOf, type Governance, type Holder } from "./authority.ts";
 
 /** The modules' switches as a node has them. Events are searched only if a permit has a role. */
 export function switchesOf(governance: Governance): Switches {
-  const { contracts, deployment, provider } = governance;
+  const { contracts } = governance;
   let holders: Holder[] | undefined;
-  let isOlder: boolean | undefined;
   return {
     mayHoldShares: async (contract) => (await contracts.gate.holderOf(contract)).listed,
-    isPaused: (vault) => contractsAt({ ...deployment.addresses, vault }, provider).vault.isPaused(),
     roleOf: (contract, selector) => contracts.authority.getTargetFunctionRole(contract, selector),
     async membersOf(roleId) {
       holders ??= await holdersOf(governance);
       return holders.filter((one) => one.roleId === roleId).map(({ account }) => account);
     },
-    lacksPermits: async () => (isOlder ??= await lacksPermits(contracts.facilities)),
   };
 }

@@ -1,6 +1,6 @@
 import { AbiCoder, concat, hexlify, id, isHexString, toUtf8Bytes, type ParamType } from "ethers";
 
-import { ROLES, type RoleName } from "../../deploy/governance.ts";
+import { ALL_ROLES } from "../../deploy/governance.ts";
 import { Failure, messageOf } from "../../base/failure.ts";
 import { readJsonFile } from "../../base/jsonFile.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
@@ -16,7 +16,9 @@ import { contractBy, isTimeName, marketBy, officeFunctions } from "./names.ts";
 export function typedCall(deployment: Deployment, name: string, texts: readonly string[]): OfficeCall {
   const dot = name.lastIndexOf(".");
   const contract = contractBy(deployment, name.slice(0, dot));
-  const found = officeFunctions(contract?.kind).find(({ fragment }) => fragment.name === name.slice(dot + 1));
+  const found = officeFunctions(contract?.kind, deployment.addresses).find(
+    ({ fragment }) => fragment.name === name.slice(dot + 1),
+  );
   if (contract === undefined || found === undefined)
     throw new Failure(
       "Config_Function",
@@ -98,7 +100,7 @@ function bytesOf({ name, type }: ParamType, text: string, path: string): string 
 }
 
 function integerOf({ name, type }: ParamType, text: string, path: string): bigint {
-  if (name === "roleId" && Object.hasOwn(ROLES, text)) return ROLES[text as RoleName].roleId;
+  if (name === "roleId" && Object.hasOwn(ALL_ROLES, text)) return ALL_ROLES[text as keyof typeof ALL_ROLES].roleId;
   // Digits alone are seconds, even if they look like 20270301.
   const typed = isTimeName(name) && /\D/.test(text) ? typedTime(text) : undefined;
   if (typed?.meanings !== undefined) throw wrong(path, `one time. ${typed.fault.en}`);

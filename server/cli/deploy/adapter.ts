@@ -2,46 +2,18 @@ import type { Command } from "commander";
 
 import { Failure } from "../../base/failure.ts";
 import type { Builder } from "../../deploy/builder.ts";
-import { adapterName, placeAdapter, placeFeed } from "../../deploy/feed.ts";
-import { isOlder } from "../../older/marks.ts";
+import { adapterName, placeAdapter, type Adapter } from "../../deploy/feed.ts";
 import { withImplementations } from "../../protocol/clones.ts";
 import { answerOrRefusal, contractsAt } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { DAY_HOUR_COUNT } from "../../protocol/telemetry/feed.ts";
 import { explained } from "../../wording/refusals/explain.ts";
-import { printResult, readDeployment, type SendingOptions } from "../commandContext.ts";
+import { printResult, readDeployment } from "../commandContext.ts";
 import type { AdapterFlags } from "./flags.ts";
 import { carryOut, checkCost, stepsLeft, withRun, type Run } from "./run.ts";
 import { demandSameOptions, openRecord, stateToResume, type StepState } from "./state.ts";
 import { checkFolder, writeDeployment } from "./system.ts";
-
-/** `rackbond deploy feed`: gives a deployment of an earlier version the telemetry feed. */
-export async function deployFeed(flags: SendingOptions, command: Command): Promise<void> {
-  const deployment = readDeployment(flags.deployment);
-  const { addresses } = deployment;
-  await withRun(flags, command, deployment, async (run) => {
-    if (addresses.lotFeed !== undefined) {
-      process.stderr.write("The deployment has its feed already, so nothing was sent.\n");
-      printResult({ lotFeed: addresses.lotFeed }, flags.json === true);
-      return;
-    }
-    if (await isOlder("valuation", contractsAt(addresses, run.provider).valuation))
-      throw new Failure(
-        "Deploy_FeedTooNew",
-        "the contracts of this deployment are from before version 0.3.0, and cannot tell a feed which hours were skipped; make a new deployment with: rackbond deploy system",
-      );
-    const lotFeed = await placeAndList(run, flags, deployment, {
-      place: (builder) => placeFeed(builder, addresses.telemetry),
-      list: (now, address) => ({ ...now, addresses: { ...now.addresses, lotFeed: address } }),
-    });
-    if (lotFeed === undefined) return;
-    printResult({ lotFeed }, flags.json === true);
-    process.stderr.write(
-      "Restart the keeper and the API with the new deployment file. The keeper then fills the feed.\n",
-    );
-  });
-}
 
 /** `rackbond deploy adapter`: deploys a Chainlink feed of one figure of one lot. */
 export async function deployAdapter(flags: AdapterFlags, command: Command): Promise<void> {
@@ -55,7 +27,10 @@ export async function deployAdapter(flags: AdapterFlags, command: Command): Prom
   await withRun(flags, command, deployment, async (run) => {
     const { lotFeed, registry } = contractsAt(deployment.addresses, run.provider);
     if (lotFeed === undefined)
-      throw new Failure("Deploy_NoFeed", "this deployment has no telemetry feed; add one with: rackbond deploy feed");
+      throw new Failure(
+        "Deploy_NoFeed",
+        "this deployment has no telemetry feed; use one that `rackbond deploy system` of this version made",
+      );
     const lotCount = await registry.lotCount();
     if (flags.lot > lotCount)
       throw new Failure(
@@ -65,10 +40,7 @@ export async function deployAdapter(flags: AdapterFlags, command: Command): Prom
     const feed = await lotFeed.getAddress();
     const address =
       deployment.figureFeeds?.find((one) => adapterName(one) === adapterName(adapter))?.address ??
-      (await placeAndList(run, flags, deployment, {
-        place: (builder) => placeAdapter(builder, feed, adapter),
-        list: (now, placed) => ({ ...now, figureFeeds: [...(now.figureFeeds ?? []), { ...adapter, address: placed }] }),
-      }));
+      (await placeAndList(run, flags, deployment, feed, adapter));
     if (address === undefined) return;
     printResult({ address, ...adapter }, flags.json === true);
     const day = await answerOrRefusal(lotFeed.latest(flags.lot));
@@ -76,23 +48,19 @@ export async function deployAdapter(flags: AdapterFlags, command: Command): Prom
   });
 }
 
-interface Addition {
-  readonly place: (builder: Builder) => Promise<string>;
-  /** The deployment with the new contract in it. */
-  readonly list: (deployment: Deployment, address: string) => Deployment;
-}
-
-/** Deploys one contract and adds it to the deployment file. Returns its address, or nothing in a dry run. */
+/** Deploys an adapter and adds it to the deployment file. Returns its address, or nothing in a dry run. */
 async function placeAndList(
   run: Run,
-  flags: SendingOptions,
-  { id: deploymentId, chainId, addresses }: Deployment,
-  { place, list }: Addition,
+  flags: AdapterFlags,
+  { id: deploymentId, chainId }: Deployment,
+  feed: string,
+  adapter: Adapter,
 ): Promise<string | undefined> {
   checkFolder(flags.deployment);
+  const place = (builder: Builder) => placeAdapter(builder, feed, adapter);
   const own = { purpose: "feed", chainId, deployer: run.signer.address } as const;
   // One state file takes any number of adapters, because their steps have different names.
-  const options = { deployment: deploymentId, feed: addresses.lotFeed ?? "none" };
+  const options = { deployment: deploymentId, feed };
   const kept = stateToResume(run.stateFile, own) ?? {
     version: 1,
     ...own,
@@ -110,7 +78,8 @@ async function placeAndList(
   if (flags.dryRun === true) return undefined;
   const record = openRecord(run.stateFile, state);
   const address = await carryOut(run, record, flags, steps.length, place);
-  const listed = list(readDeployment(flags.deployment), address);
+  const now = readDeployment(flags.deployment);
+  const listed = { ...now, figureFeeds: [...(now.figureFeeds ?? []), { ...adapter, address }] };
   writeDeployment(flags.deployment, await withImplementations(run.provider, listed));
   record.complete();
   return address;
