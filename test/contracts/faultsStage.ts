@@ -81,8 +81,8 @@ export class Stage {
     return signed(this.world, this.liars.pen.epoch, [hourOf(0), hourOf(3, change)], more);
   }
 
-  found(filed: FiledStatement, before: FiledStatement[] = []): FaultProof[] {
-    return findFaults(this.config, filed, nodesOf(this.world), before);
+  found(filed: FiledStatement): FaultProof[] {
+    return findFaults(this.config, filed, nodesOf(this.world));
   }
 
   /**
