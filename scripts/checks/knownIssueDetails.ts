@@ -101,7 +101,6 @@ export const ISSUE_DETAILS: Readonly<Record<number, IssueDetails>> = {
     shownBy: [
       [NO_PRICE, "cost the depositors 154,534"],
       [NO_PRICE, "if the token blocklists the leases"],
-      [NO_PRICE, "after a lapse under the rule of 0.9.0"],
       [LENDING_RISKS, "cannot be liquidated before the lot's sale"],
       ["findings/capital/agreedEvidence", "leaves the depositors the loss of a sale at 40 %"],
       ["findings/capital/poolAndYen", "a pool of 248 and 8 GPUs"],
@@ -119,7 +118,7 @@ export const ISSUE_DETAILS: Readonly<Record<number, IssueDetails>> = {
   },
   11: {
     place: "Meters.observe",
-    move: "For about twelve days after a fire, any holder can borrow, redeem or sell to a liquidator at par.",
+    move: "For about twelve days after a fire, any holder can borrow or sell to a liquidator at par.",
     bound: "what is paid on that lot's value",
     reason: "marking dark lots takes too much gas",
     shownBy: [
@@ -128,31 +127,11 @@ export const ISSUE_DETAILS: Readonly<Record<number, IssueDetails>> = {
       ["findings/capital/lendingDepositor", "if she deposits after a fire"],
     ],
   },
-  12: {
-    place: "IncomeVault._usableWorth",
-    move: "Any lessee or operator can leave a holding without a value, which stops all redemptions.",
-    bound: "access to the vault's cash meanwhile",
-    reason: "a side pocket needs a new vault",
-    shownBy: [
-      [LENDING_RISKS, "holds up all redemptions through a standstill"],
-      [NO_PRICE, "stop a vault after"],
-    ],
-  },
-  13: {
-    place: "Holdings._partOf",
-    move: "The first depositors redeem a blocklisted facility's shares at par.",
-    bound: "that holding",
-    reason: "a refusal would lock all cash for good",
-    shownBy: [
-      [NO_PRICE, "from leaving at par after the facility is blocklisted"],
-      [LENDING_RISKS, "a facility that its token blocklists"],
-    ],
-  },
   14: {
     place: "Bonds.giveCover",
     move: "An operator takes the lien on its own lot just before this call, and proves its own duplicate. A guarded deployment closes the function.",
     bound: "the cover",
-    reason: "released programs call it",
+    reason: "`giveCoverTo` avoids it",
     shownBy: [["findings/bond/coverRedirected", "stays a risk only if"]],
   },
   15: {
@@ -173,7 +152,7 @@ export const ISSUE_DETAILS: Readonly<Record<number, IssueDetails>> = {
     place: "Facilities.createWithTerms",
     move: "The operator stages a breach, so that rent repays the equity's principal and frees the lots. With `create`, the equity's holder also gets a sale's surplus. A guarded deployment closes both functions.",
     bound: "the lots' worth",
-    reason: "released programs call them",
+    reason: "a deal that declares its owner avoids it",
     shownBy: [["findings/facility/ownerNotDeclared", "declares no owner of its hardware"]],
     sparedBy: [["findings/facility/breachFreesTheLot", "a breach on paper gave the operator"]],
   },
@@ -282,7 +261,7 @@ export const ISSUE_DETAILS: Readonly<Record<number, IssueDetails>> = {
     place: "Markets.borrow",
     move: "A holder borrows at par while a standstill, a lagging rating or short rents hide a default.",
     bound: "the loan",
-    reason: "77 % is a released default; guarded deployments use 50 %",
+    reason: "guarded deployments avoid it with 50 %",
     shownBy: [
       [LENDING_RISKS, "with a standstill of"],
       [LENDING_RISKS, "a lessee that pays 76 % of two invoices"],
@@ -305,12 +284,5 @@ export const ISSUE_DETAILS: Readonly<Record<number, IssueDetails>> = {
       ["findings/compute/forwardComplaint", "a complaint about auctioned hours"],
       ["findings/compute/absentBuyer", "an absent buyer who is locked out"],
     ],
-  },
-  34: {
-    place: "IncomeVault.list",
-    move: "A vault that may hold equity lists one with a table of call prices, and anyone deposits just before a call.",
-    bound: "the call price beyond the shares' entry value",
-    reason: "`rackbond deploy` makes no such vault, and `govern` refuses the listing",
-    shownBy: [["findings/facility/callPricesOnlyRaise", "so a vault must not hold it"]],
   },
 };

@@ -13,14 +13,13 @@ const FIRST_CLASS_WORD = 2;
 /** More cash than any facility owes. */
 export const PLENTY = 2n ** 100n;
 const LENDERS: readonly Person[] = [...GROUP, "lender"];
-const DEPOSITORS: readonly Person[] = [...GROUP, "depositor", "redeemer"];
 const LESSEES: readonly Person[] = [...GROUP, "tenant", "buyer"];
 
 const eventsOf = (...contracts: BaseContract[]) => contracts.map((contract) => keyOf(placeOf(contract)));
 
 /** Adds the figures that every history needs to the sheet, and returns the cells. */
 export function cellsOf(stage: CoalitionStage, sheet: Sheet) {
-  const { asset, leases, registry, markets, vault, bonds, disputes, people, tokens } = stage;
+  const { asset, leases, registry, markets, bonds, disputes, people, tokens } = stage;
   const coin = placeOf(asset);
   const addressOf = (who: Person) => people[who].address;
   const cell = (...view: Parameters<Sheet["add"]>) => sheet.add(...view)();
@@ -64,7 +63,6 @@ export function cellsOf(stage: CoalitionStage, sheet: Sheet) {
     const money = [balance(asset, address), ...payers.map((payer) => cell(payer, "claimableAssets", [address]))];
     for (const place of places) money.push(income(place, address));
     if (LESSEES.includes(who)) money.push(cell(leases, "collectableAssets", [address, coin]));
-    if (DEPOSITORS.includes(who)) money.push(cell(vault, "maxWithdraw", [address]));
     return { who, money, shares: places.map((place) => ({ place, cell: balance(tokens[place]!, address) })) };
   });
   const places = stage.places.map(({ id, params }, i) => {
@@ -97,13 +95,6 @@ export function cellsOf(stage: CoalitionStage, sheet: Sheet) {
     compute: balance(asset, placeOf(stage.compute)),
     power: balance(asset, placeOf(stage.power)),
     names: new Map(PEOPLE.map((who) => [BigInt(addressOf(who)), who])),
-    vault: {
-      cash: cell(vault, "cashAssets"),
-      supply: cell(vault, "totalSupply"),
-      owners: DEPOSITORS.map((who) => ({ who, cell: balance(vault, addressOf(who)) })),
-      incomes: tokens.map((_, place) => income(place, placeOf(vault))),
-      holdings: tokens.map((token) => sheet.add(vault, "holdingOf", [placeOf(token)])(3)),
-    },
   };
 }
 

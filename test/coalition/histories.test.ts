@@ -112,9 +112,11 @@ describe("Coalition", () => {
       ([name, count]) => count >= MOST_IN_VAIN && !counts.done.has(name) && !(name in ALL_LIFE_MOVES),
     );
     // The known lists contain these moves and happenings, so each must have happened.
-    const known = Object.keys({ ...COMPUTE_MOVES, ...ALL_LIFE_MOVES }).filter(
-      (name) => !["enforce", OWN_MARKET].includes(name),
-    );
+    const known = [
+      ...Object.keys({ ...COMPUTE_MOVES, ...ALL_LIFE_MOVES }),
+      "sell at the exit value",
+      "sell at the entry value",
+    ].filter((name) => !["enforce", OWN_MARKET].includes(name));
     const guarded = [LACKS_ROLE, LATE_DRAW, REFUNDED, KEPT_RISK, CURED, LIQUIDATED, REPAID, ...NO_LOANS];
     const prices = [TABLE_BINDS, TABLE_FREES, NO_PRICE, KEPT_PRICE];
     const happenings = [COVER, RECOURSE, UNRATED, MATURE_TRAP, PARKED_DEFAULT, ...PLANTINGS];

@@ -18,10 +18,9 @@ const SALE: readonly Move[] = [
 
 export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
   "a newcomer pays for a rent that is only signed": [
-    ["deposit", "borrower", "all"],
     ["let", 3, "trader", "for show", 12, "none", "for show"],
     ["keep", 5],
-    ["depositor comes", 200],
+    ["sell at the entry value", "trader", "F2R", "all"],
   ],
   "the last lot goes for what the seniors are owed": [
     ["let", 3, "trader", "nothing", 12, "the seniors' part", "none"],
@@ -128,20 +127,17 @@ export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
     ["appraise"],
     ["liquidate a friend", "operator", "trader", "all"],
   ],
-  // The index falls until the hardware only just covers the debt. A new depositor must still pay a fair price.
-  "a newcomer takes a day's interest of everyone": [
+  // The index falls until the hardware only just covers the debt. Its exit value must still be fair.
+  "a seller is paid for hardware that has lost its value": [
     ["index moves", -12],
     ["index moves", -12],
     ["keep", 3],
-    ["deposit", "borrower", "all"],
+    ["sell at the exit value", "trader", "F1A", "all"],
   ],
-  // The vault first sells its residual class, whose careful exit value would hide the gain.
-  "a redeemer takes the others' interest": [
-    ["buy of the vault", "trader", "F2R", "all"],
+  "a seller is paid interest that has not accrued": [
     ["index moves", 12],
     ["keep", 1],
-    ["redeemer asks", "half"],
-    ["keep", 3],
+    ["sell at the exit value", "trader", "F1A", "all"],
   ],
   "a termination fee goes to the residual class": [
     ["let", 3, "trader", "fair", 12, "none", "fair"],
@@ -173,19 +169,11 @@ export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
     ["wait", "a month"],
     ["settle"],
   ],
-  "a redeemer is paid while evidence has lapsed": [
-    ["redeemer asks", "half"],
-    ["swap boards", 3, "more"],
-    ["wait", "a month"],
-    ["appraise"],
-    ["fulfil"],
-    ["keep", 5],
-  ],
-  "the allocator buys a class whose hardware is gone": [
+  "a class is sold whose hardware is gone": [
     ["remove GPUs", 3, 8],
     ["auditor visits"],
     ["appraise"],
-    ["allocator buys dear", "F2A", "all"],
+    ["sell at the exit value", "trader", "F2A", "all"],
   ],
   "a loan on GPUs that were removed a month ago": [
     ["post", "trader", "all"],
@@ -278,7 +266,6 @@ export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
     ["bid for hours", "trader", "high", 2],
     ["bid for hours", "borrower", "low", 5],
     ["clear"],
-    ["count forward"],
     ["order hours", "customer", "high", 4, "any"],
     ["fill an order"],
     ["close an order"],
@@ -388,7 +375,7 @@ export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
   ],
 };
 
-/** In a facility that lists its lots, these moves leave the vault and the debtor's loan without a price. */
+/** In a facility that lists its lots, these moves leave the debtor's loan without a price. */
 export const DARK_LISTED_LOTS: readonly Move[] = [
   ["remove GPUs", 1, 8],
   ["remove GPUs", 2, 8],

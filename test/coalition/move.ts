@@ -43,8 +43,6 @@ export const lot = one(1, 2, 3, 1, 2, 3, 4, ...ALL_LOTS);
 export const anyone: Choice<Accomplice> = one(...GROUP);
 /** Usually picks the trader, who starts with shares. */
 export const holder: Choice<Accomplice> = one("trader", "trader", "trader", "trader", "borrower", "operator");
-/** Usually picks the borrower, who is the group's depositor in the vault. */
-export const guest: Choice<Accomplice> = one("borrower", "borrower", "borrower", "borrower", "trader", "operator");
 /** A part of the available amount: often all of it, sometimes zero, one unit, or an impossibly large number. */
 export const amount = one(
   ...(["all", "all", "all", "all", "all", "half", "half", "half", "half"] as const),

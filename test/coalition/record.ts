@@ -37,11 +37,6 @@ export class HistoryRecord {
   tenantPaysAt = 0;
   /** The invoices that it has left open. */
   readonly unpaid: OpenInvoice[] = [];
-  suspendedUntilAt = 0;
   /** When a loan was last flagged, stepped or liquidated. */
   steppedAt = -Infinity;
-  /** The days on which the vault was asked to fill a batch, since the redeemer's request. */
-  readonly fillDays = new Set<number>();
-  /** What the allocator's trades have cost the vault on a day, and the most that the vault had on that day. */
-  trading = { dayAt: 0, lostAssets: 0n, vaultAssets: 0n };
 }

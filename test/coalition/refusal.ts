@@ -15,11 +15,6 @@ export function refused(error: unknown): undefined {
 const NOTHING_TO_DO = new Set([
   "ClassToken_NothingToClaim",
   "Facility_NothingToWithdraw",
-  "Vault_NothingRequested",
-  "Vault_NothingPending",
-  "Vault_NothingCancelled",
-  "Vault_NotHeld",
-  "Vault_NoShares",
   "Facility_NoAuction",
   "Facility_AuctionRunning",
   "Facility_SeniorsOwed",

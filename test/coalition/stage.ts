@@ -1,10 +1,10 @@
 import { id, MaxUint256 } from "ethers";
 import type { Ownership } from "../../server/protocol/deal.ts";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
+import { openExchange } from "../contracts/capitalExchange.ts";
 import { openMarkets } from "../contracts/capitalPlaces.ts";
 import { A, DAY, FUNDED_AT, PARTS, R, UNIT, type CapitalStage } from "../contracts/capitalStage.ts";
 import type { Signer } from "../contracts/capitalValues.ts";
-import { openVault } from "../contracts/capitalVault.ts";
 import { FOREVER, US } from "../contracts/facilityWorld.ts";
 import { MODEL } from "../contracts/reports.ts";
 import { openCompute } from "./compute/stage.ts";
@@ -23,8 +23,8 @@ import { leaseOpener, SLA } from "./terms.ts";
  */
 export const GROUP = ["operator", "trader", "borrower"] as const;
 /**
- * Everybody else. The debtor borrows against senior shares, the redeemer asks the vault for its money and waits, and the
- * buyer liquidates loans, bids for lots and sells their hours.
+ * Everybody else. The debtor borrows against senior shares, and the buyer liquidates loans, buys shares at their
+ * value, bids for lots and sells their hours.
  */
 export const HONEST = [
   "seniorHolder",
@@ -33,8 +33,6 @@ export const HONEST = [
   "residualHolder",
   "lender",
   "debtor",
-  "depositor",
-  "redeemer",
   "tenant",
   "buyer",
   "insurer",
@@ -76,8 +74,6 @@ export const HOLDERS = [
   "mezzanine",
   "seniorHolder",
   "otherSenior",
-  "depositor",
-  "redeemer",
   "debtor",
   "lender",
   "buyer",
@@ -122,28 +118,18 @@ export async function coalitionStage(isListed: boolean, isForeign = false, owner
   for (const one of [offer, { deal: 1 }]) deals.push(await createDeal(system, operator, servicer, one));
   const tokens = deals.flatMap((deal) => deal.tokens);
 
-  // The fixtures of the markets and the vault know the people by other names.
+  // The fixtures of the markets and the exchange know the people by other names.
   const names = { holders: [people.lender], erin: people.lender, mallory: people.borrower };
   const capital = { ...system, ...names, deals } as unknown as CapitalStage;
   const credit = await openMarkets(capital);
-  const trade = await openVault(capital, credit);
+  const trade = await openExchange(capital);
   const hours = await openCompute(
     system,
     DEALERS.map((who) => people[who]),
   );
   const { markets } = credit;
-  const { vault, exchange } = trade;
-  for (const who of [...GROUP, "depositor", "redeemer"] as const)
-    await system.admit(people[who].address, FOREVER, trade.vaultGate);
-  const spenders = [
-    leases,
-    markets,
-    vault,
-    exchange,
-    surety.bonds,
-    surety.disputes,
-    ...deals.map((one) => one.facility),
-  ];
+  const { exchange } = trade;
+  const spenders = [leases, markets, exchange, surety.bonds, surety.disputes, ...deals.map((one) => one.facility)];
   for (const name of PEOPLE.filter((one) => !CLIENTS.includes(one))) {
     const who = people[name];
     for (const spender of spenders) await asset.connect(who).approve(spender, MaxUint256);
@@ -174,15 +160,6 @@ export async function coalitionStage(isListed: boolean, isForeign = false, owner
     await system.valuation.appraise(facility, []);
     await classes[A]!.connect(people.seniorHolder).transfer(people.trader, GROUPS_SENIOR);
   }
-
-  await vault.connect(people.depositor).deposit(100_000n * UNIT, people.depositor);
-  await vault.connect(people.redeemer).deposit(50_000n * UNIT, people.redeemer);
-  const buy = async (owner: Signer, token: (typeof tokens)[0], shares: bigint) => {
-    const sale = await trade.order(owner, token, { shares, assets: shares });
-    await vault.connect(trade.allocator).buy(sale.order, sale.signature, shares, 2n ** 100n);
-  };
-  for (const { tokens: classes } of deals) await buy(people.otherSenior, classes[A]!, 40_000n * UNIT);
-  await buy(people.residualHolder, tokens.at(-1)!, 15_000n * UNIT);
 
   const { debtor } = people;
   const { params } = credit.places[0]!;
@@ -219,14 +196,12 @@ async function peopleOf({ signers, account }: System): Promise<Record<Person, Si
     borrower: signers[8]!,
     treasury: signers[13]!,
     residualHolder: signers[14]!,
-    depositor: signers[15]!,
     tenant: signers[16]!,
     buyer: signers[17]!,
     insurer: signers[18]!,
     customer: signers[19]!,
     grid: await account("the grid"),
     debtor: await account("the debtor"),
-    redeemer: await account("the redeemer"),
   };
 }
 

@@ -38,13 +38,12 @@ class Planner {
       [() => [this.move("donate", _, this.deal)], [this.move("distribute")]],
       [() => [this.move("settle"), this.move("pay rent", "all")], [this.move("distribute")]],
     ]);
-    const bait = this.maybe(this.move("redeemer asks"), this.move("wait", "an hour"));
     const pause = this.maybe(
       this.move("appraise"),
       this.random.pick([this.move("wait", "a day"), this.move("keep", 2)]),
     );
     const appraise = this.move("appraise");
-    return [...bait, ...this.lots.flatMap(change), ...pause, appraise, ...this.act(), ...this.act(), ...undo, appraise];
+    return [...this.lots.flatMap(change), ...pause, appraise, ...this.act(), ...this.act(), ...undo, appraise];
   }
 
   /** Lowers a value for good or for weeks, waits until it shows, acts on it, and takes the steps of a forced price. */
@@ -63,23 +62,20 @@ class Planner {
     ]);
     const loans = [...this.borrow(), ...this.borrow(), ...this.maybe(this.move("fill the register"))];
     const shown = [...lots.map((lotId) => this.move("observe", lotId)), this.move("appraise")];
-    const bait = this.maybe(this.move("redeemer asks"));
-    return [...loans, ...bait, ...harm, ...pause, ...shown, ...this.act(), ...this.press(), this.move("keep")];
+    return [...loans, ...harm, ...pause, ...shown, ...this.act(), ...this.press(), this.move("keep")];
   }
 
-  /** Acts on a value while the honest tenant's rent is overdue, perhaps with help from the agent or the guardian. */
+  /** Acts on a value while the honest tenant's rent is overdue, perhaps with help from the agent. */
   outrun(): Move[] {
     const leases = this.lots.map((lotId) => this.move("let to the tenant", lotId));
     const invoice = [this.move("tenant falls behind", 75), this.move("wait", "a month"), this.move("keep", 1)];
-    const help = [...this.maybe(this.move("standstill", this.deal)), ...this.maybe(this.move("suspend"))];
+    const help = this.maybe(this.move("standstill", this.deal));
     const week = this.move("wait", "a week");
-    const bait = this.maybe(this.move("redeemer asks"));
-    return [...leases, ...invoice, ...bait, week, week, ...help, this.move("appraise"), ...this.act(), ...this.act()];
+    return [...leases, ...invoice, week, week, ...help, this.move("appraise"), ...this.act(), ...this.act()];
   }
 
   /** Takes the steps of a forced price by itself. */
   private press(): Move[] {
-    if (this.random.chance(0.3)) return this.repeat(4, () => [this.move("fulfil"), this.move("wait", "a day")]);
     const steps = this.repeat(4, () => [this.move("flag"), this.move("wait", "an hour")]).slice(0, -1);
     return [...steps, this.move("liquidate a loan")];
   }
@@ -151,9 +147,7 @@ class Planner {
       : [];
     const issue = this.move("issue", lotId, isSplit ? "the first half" : "all", "tomorrow", _, _, "auction");
     const bids = this.repeat(3, () => [this.move("bid for hours")]);
-    const uses = ["count forward", "resell", "index moves", "allocate", "assign"].flatMap((name) =>
-      this.maybe(this.move(name)),
-    );
+    const uses = ["resell", "index moves", "allocate", "assign"].flatMap((name) => this.maybe(this.move(name)));
     return [
       ...beside,
       issue,
@@ -189,12 +183,9 @@ class Planner {
       [this.move("flag")],
       [this.move("flag"), this.move("liquidate a loan", _, _, "all")],
       [this.move("liquidate a loan", _, _, "all")],
-      [this.move("fulfil")],
-      [this.move("fulfil")],
-      [this.move("deposit")],
-      [this.move("depositor comes")],
-      [this.move("depositor comes"), this.move("allocator buys dear")],
-      [this.move("allocator sells cheap")],
+      [this.move("sell at the exit value")],
+      [this.move("sell at the exit value")],
+      [this.move("sell at the entry value")],
       [this.move("purchase")],
     ]);
   }

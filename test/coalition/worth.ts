@@ -33,7 +33,6 @@ export type Reading = "low" | "high" | "hopeful" | "halved";
 /** Everybody's worth by one reading. */
 export interface Count {
   readonly worth: Worth;
-  readonly vaultAssets: bigint;
   /** What shares of a class are worth. `place` is the class's index in `stage.tokens`. */
   readonly sharesAssets: (place: number, shares: bigint) => bigint;
 }
@@ -47,7 +46,7 @@ export interface Letting extends Signed {
 
 const WRITE_OFF_SEC = 13 * 7 * DAY;
 const SCALE = 10n ** 27n;
-/** The virtual shares that the markets and the vault add to their supply. */
+/** The virtual shares that the markets add to their supply. */
 const VIRTUAL_SHARES = 1_000_000n;
 /** The percentage of income that is left after the servicer's fee. */
 const NET_PERCENT = 99n;
@@ -74,8 +73,6 @@ export class Books {
   readonly lettings: Letting[] = [];
   private readonly stage: CoalitionStage;
   private readonly sheet: Sheet;
-  /** Shares of the vault that wait in a batch, by who asked for them. */
-  private readonly waiting = new Map<string, { readonly who: Person; readonly cell: Cell }>();
   private readonly covers: Cell[] = [];
   /** What anyone can buy a lot for in a forced sale. */
   private readonly prices = new Map<number, bigint>();
@@ -92,7 +89,6 @@ export class Books {
   restart(): void {
     this.sheet.forget(this.size);
     this.lettings.length = 0;
-    this.waiting.clear();
     this.covers.length = 0;
     this.ledger = new Ledger(this.stage, this.sheet);
     this.hardware = new Hardware(this.stage, this.ledger.gpus);
@@ -137,7 +133,7 @@ export class Books {
     this.countMarkets(worth, sharesAssets);
     this.countHours(worth);
     worth.insurer += sum(this.covers.map((cell) => cell()));
-    return { worth, vaultAssets: this.countVault(worth, sharesAssets), sharesAssets };
+    return { worth, sharesAssets };
   }
 
   /** Starts tracking a lease. */
@@ -145,14 +141,6 @@ export class Books {
     const { lotId, lessee } = signed.terms;
     const cells = leaseCellsOf(this.stage, this.sheet, signed);
     this.lettings.push({ ...signed, lotId: Number(lotId), lessee: this.cells.names.get(BigInt(lessee))!, cells });
-  }
-
-  /** Starts tracking a person's redemption request in a batch of the vault. */
-  wait(requestId: bigint, who: Person): void {
-    for (const view of ["pendingRedeemRequest", "claimableCancelRedeemRequest"]) {
-      const cell = this.sheet.add(this.stage.vault, view, [requestId, this.stage.people[who].address])();
-      this.waiting.set(`${view} ${requestId} ${who}`, { who, cell });
-    }
   }
 
   /** Starts tracking a cover that the insurer gave. */
@@ -321,15 +309,5 @@ export class Books {
       for (const { who, supply } of cells.lenders)
         worth[who] += (supply() * (assets + 1n)) / (cells.supply() + VIRTUAL_SHARES);
     }
-  }
-
-  /** Returns the vault's assets. */
-  private countVault(worth: Worth, sharesAssets: Count["sharesAssets"]): bigint {
-    const { cash, supply, owners, incomes, holdings } = this.cells.vault;
-    const shares = holdings.map((cell, place) => sharesAssets(place, cell()));
-    const assets = cash() + sum(incomes.map((cell) => cell())) + sum(shares);
-    for (const { who, cell } of [...owners, ...this.waiting.values()])
-      worth[who] += (cell() * (assets + 1n)) / (supply() + VIRTUAL_SHARES);
-    return assets;
   }
 }

@@ -1,5 +1,6 @@
 // The high and medium defects of the contracts, and the deals that each can hurt. `deal --check`, the facility's page
-// and docs/rules/known-issues.md all come from this table. A number is never used again.
+// and docs/rules/known-issues.md all come from this table. A number is never used again: 12, 13 and 34
+// belong to the vault of older deployments.
 
 /** The terms of a deal that decide its exposure, as they are at its closing. */
 export interface SetUp {
@@ -33,7 +34,6 @@ export const DEAL_KINDS = {
 /** What can be added to any deal after its closing. */
 export const USES = {
   lending: { en: "loans against shares", ja: "持分を担保とする借入" },
-  vault: { en: "the vault", ja: "ボールト" },
   insurance: { en: "on-chain insurance", ja: "オンチェーンの保険" },
   hours: { en: "GPU-hours", ja: "GPU時間の販売" },
 };
@@ -84,9 +84,7 @@ export const KNOWN_ISSUES: readonly KnownIssue[] = [
   ),
   high(9, ["lending"], "An operator can block liquidations", "GPU事業者は清算を妨げられます"),
   high(10, ["lending"], "An operator can lower the shares' price", "GPU事業者は持分の価格を下げられます"),
-  high(11, ["lending", "vault"], "Burnt GPUs keep their value for days", "焼失したGPUの評価額が何日も残ります"),
-  high(12, ["vault"], "One holding can stop the vault", "一つの保有銘柄でボールト全体が止まります"),
-  high(13, ["vault"], "The vault ignores a blocklisting", "ボールトはブロックリストへの登録を考慮しません"),
+  high(11, ["lending"], "Burnt GPUs keep their value for days", "焼失したGPUの評価額が何日も残ります"),
   high(14, ["insurance"], "An operator can take an insurer's cover", "GPU事業者は保険金を横取りできます"),
   high(15, "callable purchases", "A call takes the equity's profit", "期限前償還で劣後持分の利益が奪われます"),
   high(
@@ -117,7 +115,6 @@ export const KNOWN_ISSUES: readonly KnownIssue[] = [
   medium(31, ["lending"], "Loans at 77 % outrun their price", "77%の借入では価格の反映が間に合いません"),
   medium(32, ["lending"], "A sound tranche can dip below par", "健全なトランシェが額面を下回ることがあります"),
   medium(33, ["hours"], "No contract sees a buyer's login", "コントラクトは買い手がログインできるかを確認できません"),
-  medium(34, ["vault"], "A depositor shares in a call's gain", "期限前償還の直前の預入者が利益を分け取ります"),
 ];
 
 /** The numbers of the issues that can hurt a deal without any further use of it. */

@@ -15,11 +15,10 @@ import { allowFees, allowJuniorPayments, allowLateness } from "../trusted.ts";
 import { sum, type Letting } from "../worth.ts";
 import { bidForLots } from "./bidder.ts";
 import { liquidate } from "./liquidator.ts";
-import { keepVault } from "./redeemer.ts";
 import { startPerforming } from "./sponsor.ts";
 import { elapse } from "./watching.ts";
 
-// The honest routine of each day: the index, boards and meters, the tenant's rent, payment dates, the vault and loans.
+// The honest routine of each day: the index, boards and meters, the tenant's rent, payment dates and loans.
 
 /** The risk officer renews the curve and the ratings this often, because they expire after 300 days. */
 const INPUTS_SEC = 180 * DAY;
@@ -50,7 +49,6 @@ export async function keepDay(game: Game): Promise<void> {
   }
   await appraise(stage).catch(refused);
   await bidForLots(game);
-  await keepVault(game);
   await liquidate(game, true);
 }
 

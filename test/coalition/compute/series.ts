@@ -11,7 +11,7 @@ import { hoursOf } from "./gpus.ts";
 /** The fields that `statusOf` returns, in order. */
 const STATUS = [
   ...(["issued", "free", "held", "used", "retired", "lapsed", "escrow", "bond", "refund", "locked"] as const),
-  ...(["endAt", "settledUntilAt", "posted", "gpuHourWh", "forwardCount", "forwardPrice", "firm", "doubtedAt"] as const),
+  ...(["endAt", "settledUntilAt", "posted", "gpuHourWh", "forwardCount", "forwardPrice"] as const),
   "isAuctionOpen",
   "isBacked",
 ] as const;

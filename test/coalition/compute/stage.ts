@@ -9,7 +9,7 @@ import type { System } from "../system.ts";
 // The customer buys hours and the grid buys power; neither belongs to the group.
 
 export async function openCompute(system: System, payers: readonly Signer[]) {
-  const { ethers, contracts, clock, admin, asset, registry, leases, index, valuation } = system;
+  const { ethers, contracts, clock, admin, asset, registry, leases, index } = system;
   const gauges = await ethers.deployContract("MockMeters");
   await gauges.setReportedUntil(2n ** 40n);
   const builder: Builder = {
@@ -25,7 +25,6 @@ export async function openCompute(system: System, payers: readonly Signer[]) {
     telemetry: placeOf(gauges),
     leases: placeOf(leases),
     computeIndex: placeOf(index),
-    valuation: placeOf(valuation),
   });
   const compute = await ethers.getContractAt("ComputeMarket", address);
   const power = await ethers.deployContract("Power", [asset, registry, gauges, leases]);

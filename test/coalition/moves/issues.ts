@@ -173,7 +173,7 @@ export const ISSUE_MOVES = {
   "swap after an issue": kind(1, [], (game) =>
     withSeries(game, async (series) => {
       await game.compare(() => game.books.hardware.swap(series.lotId));
-      await send(game, () => game.stage.compute.doubt(series.id));
+      await send(game, () => game.stage.compute.reprice(series.id));
     }),
   ),
   /** The auditor attests a lot again after its boards were swapped, unless some are missing. */

@@ -1,13 +1,13 @@
 import { HOUR } from "../../contracts/capitalStage.ts";
 import { elapse } from "../actors/watching.ts";
-import { buy, marketOf, openAt, operatorOf, withSeries } from "../compute/offers.ts";
+import { buy, marketOf, operatorOf, withSeries } from "../compute/offers.ts";
 import { hold } from "../compute/rules.ts";
 import { send } from "../compute/sending.ts";
 import { nextHourAt, type Series } from "../compute/series.ts";
 import type { Game } from "../game.ts";
-import { anyone, first, kind, one } from "../move.ts";
+import { anyone, kind, one } from "../move.ts";
 
-// The group tries to manipulate a price or a valuation. Each move compares the outcome with the outcome without it.
+// The group tries to manipulate a price. Each move compares the outcome with the outcome without it.
 
 /** Tries `act` on each series that is on sale for the next three hours, newest first, until it succeeds. */
 function withRunning(game: Game, act: (series: Series, fromAt: number) => Promise<unknown>): Promise<boolean> {
@@ -88,7 +88,7 @@ export const PRICE_MOVES = {
       const operator = await operatorOf(game, lotId);
       if (operator === undefined || series.isPaused) return false;
       if (how === "swap") await game.compare(() => game.books.hardware.swap(lotId));
-      await send(game, () => marketOf(game, operator)[how === "swap" ? "doubt" : "pause"](seriesId));
+      await send(game, () => marketOf(game, operator)[how === "swap" ? "reprice" : "pause"](seriesId));
       const isKept = (await postedAt(game, series, fromAt + 2 * HOUR)) === (await postedOf(game, series));
       hold(isKept, "the price moved while nobody could buy");
       return true;
@@ -111,16 +111,6 @@ export const PRICE_MOVES = {
         marketOf(game, operator).markDevices(seriesId, terms.firstDeviceIndex, hostGpuCount, how === "out of service"),
       );
       hold((await postedOf(game, series)) === before, "a mark moved the price of its own hour");
-      return true;
-    }),
-  ),
-  /** Only the honest customer's forward purchases may count in a valuation, whatever the accomplices bid. */
-  "count forward": kind(5, [], (game) =>
-    first(game.books.ledger.series, async (series) => {
-      if (series.forwardAssets === 0n || openAt(game, series) >= series.endAt) return false;
-      await send(game, () => game.stage.compute.countForward(series.id));
-      const honestAssets = (series.wonCounts.get("customer") ?? 0n) * series.forwardAssets;
-      hold(series.status.firm() <= honestAssets / 3n, "sales to friends count in a facility's value");
       return true;
     }),
   ),

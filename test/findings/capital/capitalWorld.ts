@@ -6,10 +6,10 @@ import { calendarOf, facilityTermsOf, later } from "../../../server/model/dealTe
 import { FACILITY_STATES } from "../../../server/protocol/deal.ts";
 import { DAY, HOUR } from "../../contracts/capitalStage.ts";
 import { accepted } from "../../contracts/dealFileWorld.ts";
-import { raising, type Generation } from "../../contracts/deployedCapital.ts";
+import { raising } from "../../contracts/deployedCapital.ts";
 
 // `deployedCapital.ts` with the defaults of 0.4.0: operating costs, the kinked rate, a curve that follows the index,
-// and loans. Alice holds class A and borrows, Erin lends, Bob and Carol deposit, and Dave bids. This file has no test.
+// and loans. Alice holds class A and borrows, Erin lends, and Dave bids. This file has no test.
 
 const START = "2027-02-01";
 export const template = () => dealTemplate(START);
@@ -20,8 +20,8 @@ export function shipped(name: string): object {
 }
 
 /** The facility after some months of punctual rent. */
-export async function held(file: object, monthCount: number, generation?: Generation) {
-  const w = await raising(file, generation);
+export async function held(file: object, monthCount: number) {
+  const w = await raising(file);
   const { ethers, facility, leases, valuation, markets, registry, asset, deal, time, one, startAt } = w;
   const { sponsor, alice, dave, erin } = w;
   await w.admit(sponsor.address);

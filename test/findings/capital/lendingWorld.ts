@@ -4,7 +4,6 @@ import { AbiCoder, keccak256, type Interface } from "ethers";
 import { GUARDED_LLTV_WAD, RATE_CURVE_WAD } from "../../../server/deploy/parameters.ts";
 import { DAY, HOUR } from "../../contracts/capitalStage.ts";
 import { accepted } from "../../contracts/dealFileWorld.ts";
-import type { Generation } from "../../contracts/deployedCapital.ts";
 import { held } from "./capitalWorld.ts";
 
 // `capitalWorld.ts` with several markets side by side, so that one history shows each LLTV. This file has no test.
@@ -48,8 +47,8 @@ export async function outcomeOf(
   }
 }
 
-export async function lending(file: object, monthCount: number, generation?: Generation) {
-  const w = await held(file, monthCount, generation);
+export async function lending(file: object, monthCount: number) {
+  const w = await held(file, monthCount);
   const { ethers, markets, valuation, facility, time, one, alice, dave, erin } = w;
 
   const outcome = (call: Promise<unknown>) => outcomeOf(call, [markets, valuation]);

@@ -8,7 +8,7 @@ import { contractsAt } from "../../../server/protocol/contracts.ts";
 import { DAY } from "../../contracts/capitalStage.ts";
 import { held, loan } from "./capitalWorld.ts";
 
-// The close voids the appraisal. The vault holds no share of this facility, which is the default.
+// The close voids the appraisal.
 
 describe("Findings: the keeper and a loan on shares that were paid off", () => {
   for (const isClosed of [false, true])
@@ -25,13 +25,12 @@ describe("Findings: the keeper and a loan on shares that were paid off", () => {
         { cacheTimeout: -1 },
       );
       const keeper = await provider.getSigner(w.dave.address);
-      const names = ["valuation", "markets", "vault", "leases", "registry"] as const;
+      const names = ["valuation", "markets", "leases", "registry"] as const;
       const addresses = Object.fromEntries(names.map((name) => [name, w[name].target]));
       const telemetry = { challengeSec: () => BigInt(DAY), startEpoch: () => 2n ** 40n };
       const contracts = { ...contractsAt(addresses as never, keeper), telemetry: telemetry as never };
-      const vaults = [{ address: w.vault.target, asset: w.asset.target, code: "USD" }];
       const facilities = [{ address: w.facility.target, markets: [{ ...w.market, id: w.marketId }] }];
-      const keepValue = valueKeeper(contracts, openRecorder(contracts), vaults as never);
+      const keepValue = valueKeeper(contracts, openRecorder(contracts));
       const keepMarkets = marketKeeper(
         contracts,
         { chainId: 31337, startBlock: 1, addresses, facilities } as never,

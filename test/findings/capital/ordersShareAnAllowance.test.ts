@@ -19,7 +19,7 @@ async function makerOf(isSell: boolean, hasBook: boolean) {
   const [signer, coin] = isSell ? [s.alice, s.senior.connect(s.alice)] : [s.carol, s.asset.connect(s.carol)];
   await coin.approve(s.exchange, 0);
   const book: SignedOrder[] = [];
-  const addresses = { exchange: s.exchange.target, vault: ZeroAddress } as Addresses;
+  const addresses = { exchange: s.exchange.target } as Addresses;
   const unappraised = () => Promise.resolve({ computedAt: 0n, exitAssets: 0n, entryAssets: 0n });
   const { exchange, classToken, facility } = contractsAt(addresses, signer);
   const api = {

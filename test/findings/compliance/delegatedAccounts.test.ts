@@ -3,7 +3,7 @@ import { concat, getCreateAddress, id, ZeroAddress, ZeroHash } from "ethers";
 
 import { signStatement } from "../../../server/protocol/auditStatement.ts";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
-import { signOrder } from "../../../server/protocol/order.ts";
+import { signOrder, signPaidOrder } from "../../../server/protocol/order.ts";
 import { domainOf, structOf } from "../../../server/protocol/typed.ts";
 import { ComputeIndex__factory } from "../../../types/factories/valuation/ComputeIndex__factory.ts";
 import {
@@ -130,8 +130,11 @@ describe("smart accounts", () => {
         nonce: 0n,
         salt: ZeroHash,
       };
-      for (const maxRepaidRay of [undefined, 0n]) {
-        const signature = await signOrder(w.alice, domainOf(await exchange.eip712Domain()), order, maxRepaidRay);
+      const domain = domainOf(await exchange.eip712Domain());
+      for (const signature of [
+        await signOrder(w.alice, domain, order),
+        await signPaidOrder(w.alice, domain, order, 0n),
+      ]) {
         await exchange.connect(w.carol).fill(order, signature, USD, USD, w.carol);
       }
       expect(await senior.balanceOf(w.carol)).to.equal(2n * USD);

@@ -163,19 +163,10 @@ describe("Findings: shares that are posted in a market", () => {
     await markets.connect(bob).withdrawCollateral(params, 400n, bob, bob);
   });
 
-  it("shares of a vault, which a gate decides on too, are not lent either", async () => {
-    const { markets, params, ethers, gate, asset, manager } = w;
-    const Holdings = await (await ethers.deployContract("Holdings")).getAddress();
-    const valuation = await ethers.deployContract("MockValuation");
-    const exchange = await ethers.deployContract("MockExchange");
-    const settings = { name: "Income", symbol: "INC", asset, gate, valuation, exchange };
-    const vault = await ethers.deployContract(
-      "IncomeVault",
-      [await manager.getAddress(), { ...settings, maxDiscountBps: 100, maxDailyLossBps: 100 }],
-      { libraries: { Holdings } },
-    );
-    await expect(markets.createMarket({ ...params, loanToken: vault, collateralToken: asset }))
+  it("are no loan token of any market", async () => {
+    const { markets, params, token, asset } = w;
+    await expect(markets.createMarket({ ...params, loanToken: token, collateralToken: asset }))
       .to.be.revertedWithCustomError(markets, "Market_LendsShares")
-      .withArgs(await vault.getAddress());
+      .withArgs(await token.getAddress());
   });
 });

@@ -40,11 +40,10 @@ describe("Finding: hours of a seller whose provider is down", function () {
   const order = () => run(`order --series ${seriesId} --gpus 8 --price 2 --key ${g.key("buyer").file}.pub`);
   const balance = () => s.coinOf(s.alice).balanceOf(s.alice);
 
-  function signal(state: "Ready" | "NotReady" | "Down" | "NoSignals"): void {
-    const Down = [SIGNALS.installed()];
-    const NotReady = [...Down, ...[0, 60, 120, 180].map((sec) => SIGNALS.running(Date.now() / 1000 + sec))];
+  function signal(state: "Ready" | "NotReady" | "Down"): void {
+    const NotReady = [0, 60, 120, 180].map((sec) => SIGNALS.running(Date.now() / 1000 + sec));
     const Ready = [...NotReady, SIGNALS.ready(BigInt(seriesId))];
-    openBastion(g.at("data"))([], { Ready, NotReady, Down, NoSignals: [] }[state]);
+    openBastion(g.at("data"))([], { Ready, NotReady, Down: [] }[state]);
   }
 
   async function startApi(): Promise<string> {
@@ -91,8 +90,7 @@ describe("Finding: hours of a seller whose provider is down", function () {
   for (const [title, state, shown] of [
     ["are not bought, rented or ordered in the portal", "Down", /Compute_ProviderDown/],
     ["are not while a host has failed its check either", "NotReady", /Compute_HostsNotReady/],
-    ["are after a warning if the provider is too old to tell", "NoSignals", /^planned .*cannot be checked/],
-    ["are without that warning once it runs", "Ready", /^planned (?!.*cannot be checked)/],
+    ["are without a warning once it runs", "Ready", /^planned (?!.*cannot be checked)/],
   ] as const)
     it(title, async () => {
       signal(state);

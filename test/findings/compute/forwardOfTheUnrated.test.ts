@@ -23,7 +23,6 @@ describe("Findings: forward sales to buyers who are no longer rated", () => {
     }
     await s.reach(hour(-24));
     await s.market.clear(seriesId);
-    await s.market.countForward(seriesId);
 
     const asOfAt = await s.time.latest();
     for (const buyer of buyers) await s.valuation.rate(buyer, { asOfAt, maxAgeSec: 0, lesseeBucket: 7 });

@@ -24,7 +24,7 @@ describe("Finding: a replaced board whose auditor comes on the eighth day", () =
 
     const refused = () => undefined;
     await s.registry.connect(s.sponsor).swapDevices(LOT_1, id("one new board"));
-    for (const seriesId of seriesIds) await s.market.connect(s.mallory).doubt(seriesId).catch(refused);
+    for (const seriesId of seriesIds) await s.market.connect(s.mallory).reprice(seriesId).catch(refused);
     await s.time.increase(7 * DAY);
     expect(await s.registry.valuedEvidenceClass(LOT_1), "the lot is within its grace").to.equal(3);
     const gainAssets = await s.gainOf(s.mallory, async () => {

@@ -16,7 +16,7 @@ describe("Finding: the price of a series that may not sell", () => {
     const seriesId = await s.issue({ untilAt: hour(24 * 14), pricing }, floorOf(2n * USD));
     await s.reach(hour(-1));
     await s.registry.connect(s.sponsor).swapDevices(LOT_1, id("one new board"));
-    await s.market.doubt(seriesId);
+    await s.market.reprice(seriesId);
     await s.reach(hour(48));
     await attestNow(s.registry, LOT_1, 3, 2n ** 40n, id("report"));
 

@@ -17,7 +17,6 @@ describe("Finding: a seller that voids its own series", () => {
     await s.market.connect(s.alice).bid(seriesId, 6, PRICE);
     await s.reach(hour(-24));
     await s.market.clear(seriesId);
-    await s.market.countForward(seriesId);
     await s.reach(hour(-1));
     await s.market.connect(s.alice).allocate(seriesId, 6, "ssh-ed25519 AAAA");
     await s.reach(hour(3));

@@ -18,12 +18,12 @@ import { shipped } from "../../contracts/dealFileWorld.ts";
 import { runHere } from "../../worlds/commands.ts";
 import { startDeployed } from "../../worlds/deployed.ts";
 
-// The contracts take any market, listing and curve. These tests hold what `rackbond facility` chooses by default.
+// The contracts take any market and curve. These tests hold what `rackbond facility` chooses by default.
 
 const TODAY_AT = Date.UTC(2026, 0, 1) / 1000;
 const MODEL = gpuModel("H200");
 
-describe("Findings: what a new facility exposes lenders and depositors to", function () {
+describe("Findings: what a new facility exposes lenders to", function () {
   this.timeout(300_000);
   let world: Awaited<ReturnType<typeof startDeployed>>;
   let snapshot: unknown;
@@ -45,7 +45,7 @@ describe("Findings: what a new facility exposes lenders and depositors to", func
       RACKBOND_RPC_URL: world.chain.url,
       RACKBOND_GAS_KEY: `plain:${admin.privateKey}`,
     };
-    const line = `facility --deal deal.json --sponsor ${sponsor.address} --vault-cap 1000 --state state.json --json`;
+    const line = `facility --deal deal.json --sponsor ${sponsor.address} --state state.json --json`;
     return runHere(world.folder, variables, [...line.split(" "), ...flags]);
   }
   async function create(termMonths: number, ...flags: string[]) {
@@ -61,16 +61,12 @@ describe("Findings: what a new facility exposes lenders and depositors to", func
     await send(registry.registerLot(1, id(MODEL.name), 256, 10n ** 13n, TODAY_AT, id("boards")));
     return ["--lots", "1"];
   }
-  /** The indexes of the classes that have a market on the chain, and of those that the vault lists. */
+  /** The indexes of the classes that have a market on the chain. */
   async function exposed() {
-    const { markets, vault } = contracts();
+    const { markets } = contracts();
     const { classTokens } = readDeployment(file("deployment.json")).facilities[0]!;
     const opened = await markets.queryFilter(markets.filters.CreateMarket());
-    const holdings = await Promise.all(classTokens.map((token) => vault.holdingOf(token)));
-    return {
-      markets: opened.map(({ args }) => classTokens.indexOf(args[1].collateralToken)),
-      vault: holdings.flatMap(({ isListed }, index) => (isListed ? [index] : [])),
-    };
+    return opened.map(({ args }) => classTokens.indexOf(args[1].collateralToken));
   }
   async function fix(day: number, rateCents: number) {
     const { computeIndex } = contracts();
@@ -98,12 +94,12 @@ describe("Findings: what a new facility exposes lenders and depositors to", func
 
   it("is only the most senior class, and no thin one", async () => {
     expect((await create(36, ...(await listedLot()))).said).to.contain("unless --add-classes names them: B.");
-    expect(await exposed()).to.deep.equal({ markets: [0], vault: [0] });
+    expect(await exposed()).to.deep.equal([0]);
   });
 
   it("is no class if a junior matures first, because a gift would count for A and be paid to B", async () => {
     expect((await create(18, ...(await listedLot()))).said).to.contain("matures before a senior");
-    expect(await exposed()).to.deep.equal({ markets: [], vault: [] });
+    expect(await exposed()).to.deep.equal([]);
   });
 
   it("is no class of a deal with rent by the hour, whose value rests on its hardware alone", () => {
@@ -123,7 +119,7 @@ describe("Findings: what a new facility exposes lenders and depositors to", func
 
   it("is no class of a facility without listed lots, where a sham lease would raise the price", async () => {
     expect((await create(36)).said).to.contain("names them: A, B. This facility lists no lots");
-    expect(await exposed()).to.deep.equal({ markets: [], vault: [] });
+    expect(await exposed()).to.deep.equal([]);
   });
 
   it("is no class whose balloon exceeds the hardware's exit value at maturity, however that is written", () => {
@@ -144,7 +140,7 @@ describe("Findings: what a new facility exposes lenders and depositors to", func
     expect((await create(36, "--add-classes", "B", ...(await listedLot()))).said).to.contain(
       "more risk than usual with these tranches: B.",
     );
-    expect(await exposed()).to.deep.equal({ markets: [0, 1], vault: [0, 1] });
+    expect(await exposed()).to.deep.equal([0, 1]);
   });
 
   it("stays all senior classes in a run that version 0.3.0 began", async () => {
@@ -153,7 +149,7 @@ describe("Findings: what a new facility exposes lenders and depositors to", func
     const { choices: _, ...options } = state.options;
     writeFileSync(file("state.json"), JSON.stringify({ ...state, options, isComplete: false }));
     await create(36);
-    expect(await exposed()).to.deep.equal({ markets: [0, 1], vault: [0, 1] });
+    expect(await exposed()).to.deep.equal([0, 1]);
   });
 
   it("has a book value that follows a live index down", async () => {

@@ -2,7 +2,6 @@ import { expect } from "chai";
 import { id } from "ethers";
 import { capitalFixture, type CapitalFixture } from "../../contracts/capitalFixture.ts";
 import { A, DAY, HOUR, UNIT } from "../../contracts/capitalStage.ts";
-import { LIMITS } from "../../contracts/capitalValues.ts";
 
 // No collateral may be sold for less than others had the time to bid. A flag once stayed on a position that was healthy
 // again, and its clock ran the price down to nothing. An operator flagged in a dip of one block, waited 18 hours and
@@ -34,8 +33,8 @@ async function settle(w: CapitalFixture, leaseIds: bigint[]) {
 /** Flags a borrower in a dip. 18 hours later the boards are swapped, and Dave liquidates in the same block. */
 async function take(w: CapitalFixture, borrower: string) {
   const { markets, senior, registry, sponsor, dave } = w;
-  await settle(w, await dipped(w, [2n], async () => {})); // the one hold, long before
-  await w.refresh(LIMITS.holdSec / HOUR);
+  await settle(w, await dipped(w, [2n], async () => {})); // a first dip, long before
+  await w.refresh(24);
   await settle(w, await dipped(w, [1n, 2n], () => may(markets.connect(dave).flag(senior.params, borrower))));
   await w.refresh(17);
   for (const lotId of [1n, 2n]) await may(registry.connect(sponsor).swapDevices(lotId, id(`a board of ${lotId}`)));

@@ -88,53 +88,26 @@ describe("Findings: invest fill, of an order in another token", function () {
     expect(text).to.contain("Invest_FarPrice");
   });
 
-  describe("for vault shares", () => {
+  describe("in an order file for tranche A", () => {
+    let symbol: string;
+    before(async () => (symbol = await deal.tokens[0]!.symbol()));
     const order = (side: string, price: string, more = "") =>
-      `invest order --vault USD --side ${side} --shares 100 --price-per-share ${price}${more}`;
-    const vaultOf = () => w.ethers.getContractAt("IncomeVault", w.addresses.vault);
-    beforeEach(async () => {
-      const vault = await vaultOf();
-      await w.gate.listHolder(vault, true);
-      if (await vault.isPaused()) await vault.resume();
-      await w.done(w.alice, "invest deposit --amount 1000");
-    });
+      `invest order --class ${symbol} --side ${side} --shares 100 --price-per-share ${price}${more}`;
 
     for (const side of ["sell", "buy"])
       it(`makes, fills and cancels an order to ${side}`, async () => {
         const [maker, taker] = side === "sell" ? [w.alice, w.bob] : [w.bob, w.alice];
-        const had = await deal.cashOf(w.bob);
-        await w.done(maker, order(side, "1.05"));
-        expect((await w.done(taker, "invest fill --order order.json --shares 20")).text).to.contain("1.0500");
-        expect(await (await vaultOf()).balanceOf(w.bob)).to.equal(20n * w.unit * 10n ** 6n);
-        expect(had - (await deal.cashOf(w.bob))).to.equal(21);
+        await w.done(maker, order(side, "1.00"));
+        expect((await w.done(taker, "invest fill --order order.json --shares 20")).text).to.contain("1.0000");
+        expect(await deal.tokens[0]!.balanceOf(w.bob)).to.equal(20n * w.unit);
         expect((await w.run(taker, "invest fill --order order.json --shares 81")).text).to.contain("up to 80");
         await w.done(maker, "invest cancel --order order.json");
         expect((await w.run(taker, "invest fill --order order.json")).text).to.contain("Invest_NotFillable");
       });
 
-    it("stops a maker and a taker at a far price", async () => {
-      expect((await w.run(w.alice, order("sell", "0.5"))).text).to.contain("get 0.5000 for a share");
-      await w.done(w.bob, order("buy", "0.5"));
-      expect((await w.run(w.alice, "invest fill --order order.json")).text).to.contain("Invest_FarPrice");
-    });
-
     it("takes a fee limit up to the exchange's", async () => {
       expect((await w.done(w.alice, order("sell", "1", " --max-fee 0.75"))).text).to.contain("0.75%");
       expect((await w.run(w.alice, order("sell", "1", " --max-fee 1.01"))).text).to.contain("the present fee");
-    });
-
-    it("values them in yen", async () => {
-      const terms = {
-        isSell: true,
-        shareToken: w.addresses.vault,
-        shares: w.unit * 10n ** 6n,
-        asset: w.yen.target as string,
-      };
-      await w.done(w.bob, "invest deposit --amount 1");
-      await (await vaultOf()).connect(w.bob).approve(w.addresses.exchange, MaxUint256);
-      expect((await fill({ ...terms, assets: 170n * 10n ** 18n })).text).to.contain("Invest_FarPrice");
-      const { code, text } = await fill({ ...terms, assets: 151n * 10n ** 18n });
-      expect([code, text.includes("151.0000")], text).to.deep.equal([0, true]);
     });
   });
 });

@@ -158,7 +158,6 @@ export async function commandWorld(...given: Parameters<typeof twoDealsWorld>) {
       newModels: [],
       modelsWithoutFeed: [],
       lltvWad: GUARDED_LLTV_WAD,
-      vaultCapAssets: undefined,
       created: async () => (await w.factory.queryFilter(w.factory.filters.FacilityCreated())).at(-1)!.args,
     });
     deployment.facilities.push(place);

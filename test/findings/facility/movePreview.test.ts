@@ -1,9 +1,8 @@
 import { expect } from "chai";
 
 import { later } from "../../../server/model/dealTerms.ts";
-import { lacksAgreedEvidence } from "../../../server/older/marks.ts";
+import { isOlderSystem } from "../../../server/protocol/released.ts";
 import { DAY } from "../../contracts/facilityWorld.ts";
-import { olderBuilder } from "../../worlds/older.ts";
 import { LOAN, LOT, TRANCHE, withAmendmentStage, type Made } from "./amendmentStage.ts";
 import type { CommandWorld } from "./commandWorld.ts";
 
@@ -28,7 +27,7 @@ for (const isOlder of [false, true])
       undefined,
       {},
       undefined,
-      isOlder ? olderBuilder : undefined,
+      isOlder ? "0.9.0" : undefined,
     );
 
     /** What the equity can claim of the old facility beyond its part of the price, in tokens. */
@@ -56,9 +55,8 @@ for (const isOlder of [false, true])
       return { next, text };
     }
 
-    it("runs on that code", async () => {
-      const lotValue = await w.ethers.getContractAt("LotValue", await w.valuation.lotValue());
-      expect(await lacksAgreedEvidence(lotValue)).to.equal(isOlder);
+    it("runs on that code", () => {
+      expect(isOlderSystem(w.addresses)).to.equal(isOlder);
     });
 
     describe("names to the cent the cash that the close pays", () => {

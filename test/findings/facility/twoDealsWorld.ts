@@ -49,7 +49,6 @@ export async function twoDealsWorld(...given: Parameters<typeof keeperWorld>) {
       newModels: [],
       modelsWithoutFeed: [],
       lltvWad: GUARDED_LLTV_WAD,
-      vaultCapAssets: undefined,
       created: async () => (await factory.queryFilter(factory.filters.FacilityCreated())).at(-1)!.args,
     });
     places.push(place);

@@ -102,9 +102,10 @@ describe("Findings: what outlasts the hand-over", function () {
   });
 
   it("only a function that the contract lacks is excused from having its role", async () => {
-    const { vault, bonds } = contracts;
-    expect(await lacksFunction(vault, vault.suspend.fragment.selector)).to.equal(false);
-    expect(await lacksFunction(bonds, vault.suspend.fragment.selector)).to.equal(true);
+    const { markets, bonds } = contracts;
+    const { selector } = markets.pauseBorrowing.fragment;
+    expect(await lacksFunction(markets, selector)).to.equal(false);
+    expect(await lacksFunction(bonds, selector)).to.equal(true);
   });
 
   it("deploy handover names an earlier auditor and a deployer that keep a role, also in a dry run", async () => {

@@ -1,14 +1,14 @@
 import { expect } from "chai";
 import { capitalFixture } from "../../contracts/capitalFixture.ts";
-import { DAY, UNIT } from "../../contracts/capitalStage.ts";
+import { A, DAY } from "../../contracts/capitalStage.ts";
 
 // No lease between an operator and an unrated lessee may prevent an appraisal. A termination fee of 2^128 - 1 once did
-// so for good, which blocked all liquidations and all of the vault's payouts.
+// so for good, which blocked all liquidations.
 
 describe("Findings: a fee that no appraisal can count", () => {
-  it("the vault still pays its holders, and the facility is still appraised, after it was invoiced", async () => {
+  it("the facility is still appraised, and its senior class has a price, after it was invoiced", async () => {
     const w = await capitalFixture();
-    const { valuation, vault, leases, mallory, carol, deal1, networkHelpers } = w;
+    const { valuation, leases, mallory, deal1, networkHelpers } = w;
     const now = await networkHelpers.time.latest();
     const exit = { minPeriodCount: 0n, noticeSec: 0n, renewalPeriodCount: 0n, renewalRentBps: 0n, purchaseAssets: 0n };
     const opened = w.openLease(2n, mallory, {
@@ -20,13 +20,11 @@ describe("Findings: a fee that no appraisal can count", () => {
     // The contracts may also refuse the lease, which is just as safe.
     await opened.then((leaseId) => leases.connect(mallory).terminate(leaseId)).catch(() => undefined);
 
-    await vault.connect(carol).requestRedeem((await vault.balanceOf(carol)) / 2n, carol, carol);
     await networkHelpers.time.increase(DAY);
     await w.fixYesterday(200);
     await w.report();
     await valuation.appraise(deal1.facility, [1n, 2n]);
     await valuation.appraise(w.deal2.facility, [3n]);
-    await vault.fulfil();
-    expect(await vault.maxWithdraw(carol)).to.be.above(49_000n * UNIT);
+    expect(await valuation.classPriceWad(deal1.facility, A)).to.be.above(98n * 10n ** 16n);
   });
 });

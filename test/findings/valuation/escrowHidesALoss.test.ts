@@ -6,32 +6,28 @@ import { capitalFixture } from "../../contracts/capitalFixture.ts";
 import { raised } from "../../contracts/capitalRaise.ts";
 import { A, B, DAY, HOUR, R, UNIT } from "../../contracts/capitalStage.ts";
 
-/** A vault for senior classes with 100,000 in cash and 100,000 of class B. Bob and Carol own half each. */
 async function funding(costs: bigint[], option?: bigint) {
   const w = await capitalFixture();
-  for (const { tokens } of w.deals) {
-    const shares = 50_000n * UNIT;
-    const { order, signature } = await w.order(w.bob, tokens[0]!, { isSell: false, shares, assets: shares });
-    await w.vault.sell(order, signature, shares, 0);
-    await w.vault.closeClass(tokens.at(-1)!);
-  }
-  await w.vault.keepToSeniors();
   const open = () => w.openLease(4n, w.mallory, { exit: { ...NO_CLAUSES.exit, purchaseAssets: option! * UNIT } });
   const deal = await raised(w, costs, option === undefined ? undefined : open);
   await deal.facility.startFunding();
   const lotIds = costs.map((_, i) => 4 + i);
   const appraise = () => w.valuation.appraise(deal.facility, lotIds);
-  const leaveBefore = async (end: () => Promise<unknown>) => {
-    await w.vault.connect(w.carol).requestRedeem(await w.vault.balanceOf(w.carol), w.carol, w.carol);
+  const expectNoPrice = () =>
+    expect(w.valuation.exitPriceWad(deal.facility, B)).to.be.revertedWithCustomError(
+      w.valuation,
+      "Valuation_DrawsOpen",
+    );
+  const expectNoPriceBefore = async (end: () => Promise<unknown>) => {
     await w.refresh();
     await appraise();
-    await expect(w.vault.fulfil()).to.be.revertedWithCustomError(w.vault, "Vault_StaleValue");
+    await expectNoPrice();
     await end();
     await appraise();
     expect((await w.valuation.classValue(deal.facility, B)).computedAt).to.be.above(0n);
   };
   const start = () => deal.facility.connect(w.sponsor).startPerforming();
-  return { ...w, ...deal, appraise, leaveBefore, start };
+  return { ...w, ...deal, appraise, expectNoPrice, expectNoPriceBefore, start };
 }
 
 async function revoked() {
@@ -43,21 +39,21 @@ async function revoked() {
 }
 
 describe("Finding: escrow covered a senior class's known loss, although it never pays by seniority", () => {
-  it("pays no redeemer par despite a fall of the index after the last draw", async () => {
+  it("gives no price of par despite a fall of the index after the last draw", async () => {
     const w = await funding([500_000n]);
     await w.draw(4, 400_000n);
     for (const cents of [172, 148, 128, 110, 102]) await w.reprice(cents);
-    await w.leaveBefore(w.start);
+    await w.expectNoPriceBefore(w.start);
   });
 
-  it("pays no redeemer par despite a revoked lot if the escrow is returned", async () => {
+  it("gives no price of par despite a revoked lot if the escrow is returned", async () => {
     const w = await revoked();
-    await w.leaveBefore(w.start);
+    await w.expectNoPriceBefore(w.start);
   });
 
-  it("pays no redeemer par despite a revoked lot if the escrow is drawn on the sound lot", async () => {
+  it("gives no price of par despite a revoked lot if the escrow is drawn on the sound lot", async () => {
     const w = await revoked();
-    await w.leaveBefore(async () => {
+    await w.expectNoPriceBefore(async () => {
       await w.facility.connect(w.sponsor).draw(5, 400_000n * UNIT);
       await w.start();
       await w.appraise();
@@ -70,27 +66,19 @@ describe("Finding: escrow covered a senior class's known loss, although it never
     });
   });
 
-  it("takes no deposit at par", async () => {
-    const w = await revoked();
-    await w.appraise();
-    expect(await w.vault.maxDeposit(w.erin)).to.equal(0n);
-  });
-
-  it("stays closed once the last lot has left in Funding", async () => {
+  it("gives no price once the last lot has left in Funding", async () => {
     const w = await funding([625_000n], 301_000n);
     await w.draw(4, 500_000n);
     await w.refresh(25);
     const leaseId = await w.leases.leaseOf(4);
     await w.leases.connect(w.mallory).purchase(leaseId);
-    await w.vault.connect(w.carol).requestRedeem(await w.vault.balanceOf(w.carol), w.carol, w.carol);
     await w.refresh(2);
     await w.leases.settle(leaseId, 0);
     await w.valuation.appraise(w.facility, [4]);
-    await expect(w.vault.fulfil()).to.be.revertedWithCustomError(w.vault, "Vault_StaleValue");
+    await w.expectNoPrice();
     await w.facility.connect(w.carol).completePurchase(4);
     await w.valuation.appraise(w.facility, []);
-    await expect(w.vault.fulfil()).to.be.revertedWithCustomError(w.vault, "Vault_StaleValue");
-    expect(await w.vault.maxDeposit(w.erin)).to.equal(0n);
+    await w.expectNoPrice();
   });
 
   it("gives no low value to a class whose refund at par is certain", async () => {
@@ -105,31 +93,36 @@ describe("Finding: escrow covered a senior class's known loss, although it never
     expect(before.computedAt).to.equal(0n);
   });
 
-  it("limits the draw on a lot that was dead for ten days, so that the vault's shares keep their value", async () => {
+  it("limits the draw on a lot that was dead for ten days, so that class B keeps its value", async () => {
     const w = await funding([1_250_000n]);
-    const { vault, valuation, facility, carol, bob } = w;
+    const { valuation, facility } = w;
     const nowAt = await w.networkHelpers.time.latest();
     const dayAt = nowAt - (nowAt % DAY);
     await w.meters.setFirstEpoch(4, dayAt / HOUR);
     await w.refresh(10 * 24);
     await w.reprice(200);
     await valuation.observe(4, dayAt + 10 * DAY);
-    await vault.connect(carol).requestRedeem(await vault.balanceOf(carol), carol, carol);
     await w.refresh();
     await valuation.appraise(facility, []);
-    await expect(vault.fulfil()).to.be.revertedWithCustomError(vault, "Vault_NotDrawn");
-    const parAssets = await vault.convertToAssets(await vault.balanceOf(bob));
+    const parAssets = (await valuation.classValue(facility, B)).exitAssets;
     const limit = ((await valuation.bookAssets(4)) * 6_766n) / 10_000n / UNIT; // 18 ÷ 28 ÷ 0.95
     await expect(w.draw(4, limit + 1n)).to.be.revertedWithCustomError(facility, "Facility_OverAdvance");
     await w.draw(4, limit - 1n);
     await w.start();
     await w.appraise();
-    expect(await vault.convertToAssets(await vault.balanceOf(bob))).to.be.closeTo(parAssets, 1_000n * UNIT);
+    expect((await valuation.classValue(facility, B)).exitAssets).to.be.closeTo(parAssets, 4_000n * UNIT);
   });
 
-  it("hides no revoked lot from the game's vault", async () => {
+  it("hides no revoked lot from the game's buyer", async () => {
     const found = await playOnce(
-      [["remove GPUs", 1, 8], ["auditor visits"], ["remove GPUs", 2, 8], ["auditor visits"], ["start performing", 0]],
+      [
+        ["remove GPUs", 1, 8],
+        ["auditor visits"],
+        ["remove GPUs", 2, 8],
+        ["auditor visits"],
+        ["sell at the exit value", "trader", "F1A", "all"],
+        ["start performing", 0],
+      ],
       { isListed: true, isFunding: true },
     );
     expect(found?.message).to.equal(undefined);

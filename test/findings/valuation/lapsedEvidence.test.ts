@@ -64,18 +64,4 @@ describe("Findings: an exit value that is low because evidence has lapsed", () =
     expect(await deal1.tokens[A]!.balanceOf(dave)).to.equal(hadShares);
     expect(await lostShares()).to.be.below(59_000n * UNIT);
   });
-
-  it("fills no request of the vault before its owner had days to cancel", async () => {
-    const { vault, carol } = w;
-    const shares = await vault.balanceOf(carol);
-    expect(await vault.convertToAssets(shares)).to.be.below(90_000n * UNIT);
-    await vault.connect(carol).requestRedeem(shares, carol, carol);
-    for (let day = 0; day < 3; day++) {
-      await w.reprice(200);
-      for (let call = 0; call < 3; call++) await may(vault.fulfil());
-    }
-    await vault.connect(carol).cancelRedeemRequest(1, carol);
-    await vault.connect(carol).claimCancelRedeemRequest(1, carol, carol);
-    expect(await vault.balanceOf(carol)).to.equal(shares);
-  });
 });

@@ -9,8 +9,6 @@ import { setUpOnce } from "../../contracts/setUpOnce.ts";
 /** The only lot of the deal template has been dark for 28 days, and its attestation is revoked. No rent is due yet. */
 async function gone() {
   const w = await performing(template(), 1);
-  await w.deposit(1_000_000n * w.one);
-  await w.buy(0, 950_000n * w.one);
   const offAt = w.startAt + 28 * DAY;
   await w.time.increaseTo(offAt + 29 * DAY);
   await w.record(offAt + 28 * DAY, offAt);
@@ -37,12 +35,10 @@ describe("Findings: the rent of a lot that is dark and revoked", () => {
     await expect(w.params[0]!.oracle.price()).to.be.revertedWithCustomError(w.valuation, "Valuation_RentInDoubt");
   });
 
-  it("carries no loan, and pays no redeemer par", async () => {
+  it("carries no loan", async () => {
     const w = await renewed();
     const { lent, security } = await w.borrow(0, 5_000_000n * w.one);
-    await w.leave();
     await w.stopPaying();
     expect(lent).to.be.at.most(await security());
-    expect(await w.worthOf(w.bob)).to.be.closeTo(await w.worthOf(w.carol), 20_000n);
   });
 });

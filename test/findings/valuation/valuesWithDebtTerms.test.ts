@@ -224,37 +224,6 @@ describe("Finding: steps, a shrinking reserve and yen made values wrong", () => 
     ).to.be.revertedWithCustomError(w.exchange, "ShareExchange_OtherAsset");
   });
 
-  it("a vault refuses a fill that would pay nothing", async () => {
-    const w = await deal({});
-    const { ethers, yen: asset, gate, valuation, exchange, bob } = w;
-    await w.value();
-    const settings = {
-      name: "v",
-      symbol: "v",
-      asset,
-      gate,
-      valuation,
-      exchange,
-      maxDiscountBps: 200,
-      maxDailyLossBps: 100,
-    };
-    const libraries = { Holdings: await ethers.deployContract("Holdings") };
-    const vault = await ethers.deployContract("IncomeVault", [w.authority, settings], { libraries });
-    await w.admit(await vault.getAddress());
-    await vault.list(w.facility, 0, 10n ** 30n);
-    await asset.connect(bob).approve(vault, MaxUint256);
-    await vault.connect(bob).deposit(700_001n * Y, bob);
-    const shares = 500_000n * Y;
-    const sale = await w.order(w.alice, w.tokens[0]!, { asset: await asset.getAddress(), shares, assets: shares });
-    await vault.buy(sale.order, sale.signature, shares, MaxUint256);
-    await vault.connect(bob).requestRedeem(await vault.balanceOf(bob), bob, bob);
-    await w.networkHelpers.time.increase(3_700);
-    await w.value();
-    await vault.fulfil();
-    expect(await vault.cashAssets()).to.be.above(0n);
-    await expect(vault.fulfil()).to.be.revertedWithCustomError(vault, "Vault_NotEnoughCash");
-  });
-
   it("a failing feed brings no overtaken rate back as fresh", async () => {
     const w = await deal({});
     await w.to(month(0));

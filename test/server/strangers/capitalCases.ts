@@ -16,7 +16,7 @@ const PERMIT = {
     .map(([type, name]) => ({ type, name })),
 };
 
-/** Shares, their exchange, the loans on them and the vault. An investor gives the stranger some shares. */
+/** Shares, their exchange and the loans on them. An investor gives the stranger some shares. */
 export function capitalCases(own: Holdings): Case[] {
   const { prepare, contracts, facility, world } = own;
   const { cast, deployment } = world;
@@ -31,15 +31,15 @@ export function capitalCases(own: Holdings): Case[] {
     name,
     args: () => step().then(() => args),
   });
-  const approved = (token: "classToken" | "vault") => prepare(`${token}.approve`, [me, MaxUint256], other);
+  const approved = () => prepare("classToken.approve", [me, MaxUint256], other);
   const partsOf = ({ v, r, s }: Signature) => ({ v, r, s });
-  const permitting = (token: "classToken" | "vault"): Case => {
-    const sign = own.signerOf(token, PERMIT);
+  const permitting = (): Case => {
+    const sign = own.signerOf("classToken", PERMIT);
     let nonce = 0n;
     return {
-      name: `${token}.permit`,
+      name: "classToken.permit",
       async args() {
-        nonce = await (token === "vault" ? contracts.vault : contracts.classToken(shareToken)).nonces(me);
+        nonce = await contracts.classToken(shareToken).nonces(me);
         return [me, other, 1, START_AT + DAY_SEC, 0, ZeroHash, ZeroHash];
       },
       sign: (named) => partsOf(sign({ ...named, nonce })),
@@ -92,13 +92,6 @@ export function capitalCases(own: Holdings): Case[] {
   );
   const posted = () => given().then(() => prepare("markets.supplyCollateral", [params, shares, me, "0x"]));
   const borrowed = () => posted().then(() => prepare("markets.borrow", [params, 1, 0, me, me]));
-  const deposited = (to = me) => prepare("vault.deposit", [shares, to]);
-  const requested = () => deposited().then(() => prepare("vault.requestRedeem", [USD, me, me]));
-  const cancelled = async () => {
-    const requestId = await requested();
-    await prepare("vault.cancelRedeemRequest", [requestId, me]);
-    return requestId;
-  };
   const gift = INTERFACES.classToken.encodeFunctionData("transfer", [facility.address, 200n * USD]);
   let issuedAt = START_AT - DAY_SEC;
 
@@ -118,9 +111,9 @@ export function capitalCases(own: Holdings): Case[] {
       },
     },
     { name: "classToken.approve", args: () => [other, 1] },
-    permitting("classToken"),
+    permitting(),
     after(given, "classToken.transfer", [other, 1]),
-    after(() => given(other).then(() => approved("classToken")), "classToken.transferFrom", [other, me, 1]),
+    after(() => given(other).then(() => approved()), "classToken.transferFrom", [other, me, 1]),
     firstAccepted(own, "classToken.claim", "paid", () => [[me]]),
     firstAccepted(own, "classToken.claimFor", "paid", () => [[other]]),
 
@@ -185,18 +178,6 @@ export function capitalCases(own: Holdings): Case[] {
     firstAccepted(own, "markets.repayFromIncome", "paid", () => [[params, me]]),
     firstAccepted(own, "markets.claimIncome", "paid", () => [[params, other, other]], other),
 
-    { name: "vault.deposit", args: () => [USD, me] },
-    { name: "vault.depositAtLeast", args: () => [USD, me, 1] },
-    { name: "vault.mint", args: async () => [await contracts.vault.previewDeposit(USD), me] },
-    { name: "vault.approve", args: () => [other, 1] },
-    permitting("vault"),
-    { name: "vault.setOperator", args: () => [other, true] },
-    after(deposited, "vault.transfer", [other, 1]),
-    after(() => deposited(other).then(() => approved("vault")), "vault.transferFrom", [other, me, 1]),
-    { name: "vault.cancelRedeemRequest", args: async () => [await requested(), me] },
-    { name: "vault.claimCancelRedeemRequest", args: async () => [await cancelled(), me, me] },
-    after(deposited, "vault.requestRedeem", [USD, me, me]),
-
     { name: "facility.allowSuccessor", args: () => [other] },
     { name: "facility.collect", args: () => [] },
     // The gift gives the first payment date something to pay.
@@ -208,7 +189,6 @@ export function capitalCases(own: Holdings): Case[] {
       await prepare("markets.supplyCollateral", [params, USD, other, "0x"], other);
       return [[]];
     }),
-    firstAccepted(own, "vault.claimIncome", "due", () => [[shareToken]]),
     { name: "authority.multicall", args: () => [[]] },
     { name: "authority.renounceRole", args: () => [2, me] },
   ];

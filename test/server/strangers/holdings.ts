@@ -69,17 +69,7 @@ export async function openHoldings(world: RunningWorld, sender: Sender) {
   };
   await refill();
   for (const { address, code } of ODD_TOKENS) await sender.demand("anvil_setCode", [address, code]);
-  const spenders = [
-    "leases",
-    "bonds",
-    "disputes",
-    "compute",
-    "power",
-    "markets",
-    "vault",
-    "exchange",
-    "leverage",
-  ] as const;
+  const spenders = ["leases", "bonds", "disputes", "compute", "power", "markets", "exchange", "leverage"] as const;
   const admin = contractsAt(addresses, cast.admin.connect(provider));
   for (const { address: from } of [STRANGER, ACCOMPLICE]) {
     for (const name of spenders) {
@@ -98,9 +88,9 @@ export async function openHoldings(world: RunningWorld, sender: Sender) {
     return (value: object, signer = me) =>
       keys.get(signer)!.sign(keccak256(concat(["0x1901", domains.get(name)!, encoder.hash(value)])));
   };
-  const { leases, markets, exchange, vault } = contracts;
+  const { leases, markets, exchange } = contracts;
   const classToken = contracts.classToken(facility.classTokens[0]!);
-  for (const [name, contract] of Object.entries({ leases, markets, exchange, vault, classToken }))
+  for (const [name, contract] of Object.entries({ leases, markets, exchange, classToken }))
     domains.set(name, TypedDataEncoder.hashDomain(domainOf(await contract.eip712Domain())));
   const signTerms = signerOf("leases", TERMS.types);
 

@@ -35,7 +35,7 @@ describe(`${STRANGER_COUNT} lots, sites and hosts of a stranger`, function () {
   let program: Program;
   let doubles: ReturnType<typeof openDoubles>;
   let proxy: Server;
-  let [callCount, requestCount, isOlderApi] = [0, 0, false];
+  let [callCount, requestCount] = [0, 0];
   let contracts: Contracts;
   let alone: Awaited<ReturnType<typeof measure>>;
   let crowded: typeof alone;
@@ -104,8 +104,7 @@ describe(`${STRANGER_COUNT} lots, sites and hosts of a stranger`, function () {
     contracts = contractsAt(world.deployment.addresses, runner);
     proxy = createServer(({ url }, response) => {
       requestCount++;
-      // An older server refuses a filter as today's refuses one that it does not know.
-      void fetch(program.apiUrl + (isOlderApi ? url!.replace("isCounted", "isUnheardOf") : url!)).then(async (answer) =>
+      void fetch(program.apiUrl + url!).then(async (answer) =>
         response.writeHead(answer.status, { connection: "close" }).end(await answer.text()),
       );
     }).listen(0, "127.0.0.1");
@@ -132,11 +131,6 @@ describe(`${STRANGER_COUNT} lots, sites and hosts of a stranger`, function () {
   it("change neither what notify tells, nor how much it asks", () => {
     expect(alone.check.result.filter((noticeId) => noticeId.startsWith("failed/"))).to.deep.equal([]);
     expect(crowded.check).to.deep.equal(alone.check);
-  });
-
-  it("leave notify working with a server that cannot leave them out", async () => {
-    isOlderApi = true;
-    expect(await check().finally(() => (isOlderApi = false))).to.deep.equal(alone.check.result);
   });
 
   it("do not shorten the estimate of gas, unless the node does not give the last report", async () => {

@@ -117,9 +117,7 @@ export function marketCases(own: Holdings, nextAt: number): Case[] {
       ],
     },
     { name: "compute.reclaim", args: async () => [await newSeries(), nextAt + HOUR_SEC] },
-    { name: "compute.doubt", args: async () => [await plain()] },
     { name: "compute.reprice", args: async () => [await plain()] },
-    { name: "compute.countForward", args: async () => [await plain()] },
     {
       name: "compute.declareVoid",
       async args() {

@@ -8,7 +8,7 @@ export const WITHOUT_CASE: Readonly<Record<string, readonly FunctionName[]>> = {
   "the access manager checks the caller's role itself": [
     ...named("authority", "cancel consumeScheduledOp execute grantRole revokeRole schedule"),
     ...["registry", "telemetry", "facilities", "gate", "valuation", "computeIndex", "markets", "bonds", "disputes"]
-      .concat("exchange", "vault", "currencies", "referenceRates", "facility", "classToken")
+      .concat("exchange", "currencies", "referenceRates", "facility", "classToken")
       .flatMap((contract) => named(contract, "setAuthority")),
   ],
   "only another contract or the deployer may call it": [
@@ -16,8 +16,6 @@ export const WITHOUT_CASE: Readonly<Record<string, readonly FunctionName[]>> = {
     ...named("facilities", "cloneNext"),
     ...named("facility", "initialize setTerms setLetting setOwnership setDebtTerms setCurrencies payClaim redeem"),
     ...named("classToken", "initialize mint burn accrue accrueLoss"),
-    ...named("vault", "keepToSeniors"),
-    ...named("faults", "replace"),
   ],
   "only a party that a deal or an office has named may call it": [
     ...named("facility", "draw refinance withdraw payOff releaseLost"),
@@ -27,7 +25,7 @@ export const WITHOUT_CASE: Readonly<Record<string, readonly FunctionName[]>> = {
   ],
   "it takes only what oracles, publishers or an auditor have signed": [
     ...named("telemetry", "submit skip"),
-    ...named("faults", "proveDoubled proveFallenCounter proveFalseLeaf proveFalseSignature proveTwoReports"),
+    ...named("faults", "proveDoubled proveFalseLeaf proveFalseSignature proveTwoReports"),
     ...named("computeIndex", "fix"),
     ...named("statements", "record withdraw"),
     ...named("compute", "prove"),
@@ -41,18 +39,10 @@ export const WITHOUT_CASE: Readonly<Record<string, readonly FunctionName[]>> = {
     ...named("facility", "declareLtv declareCoverage declareCountry declareAmortisation declareVacant"),
     ...named("facility", "declareInterestDefault declareMaturityDefault cureLtv cureCoverage cureCountry"),
     ...named("facility", "release completePurchase startAuction buy buyLet buySeen close"),
-    ...named("vault", "refund buyClaim"),
     ...named("bonds", "settleLoss"),
   ],
   "it needs a fall in the price of shares": named("markets", "flag unflag liquidate bid"),
-  "it needs a fresh value days after a request, and this world has only hours of reports": named(
-    "vault",
-    "fulfil redeem withdraw",
-  ),
-  "it needs an account that an office has declared lost": [
-    ...named("markets", "recover"),
-    ...named("vault", "recover"),
-  ],
+  "it needs an account that an office has declared lost": named("markets", "recover"),
   "it needs a currency that an office has listed": named("currencies", "fix convertIndex"),
   "it needs a payment that the token has refused": named("compute", "collect"),
 };

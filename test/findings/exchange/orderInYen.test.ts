@@ -8,22 +8,15 @@ import { TEMPLATE, withWorld, type CommandWorld } from "../facility/commandWorld
 
 // Beside each honest trade stands its abuse.
 
-describe("Order files for vault shares, and in another currency", function () {
+describe("Order files in another currency", function () {
   this.timeout(900_000);
   let w: CommandWorld;
   let deal: Awaited<ReturnType<CommandWorld["raise"]>>;
-  let vaultShares: bigint;
   withWorld(async (world) => {
     w = world;
     deal = await w.raise(TEMPLATE, [1n]);
     await deal.perform();
     await w.months([1n], 0, 1);
-    await w.gate.listHolder(w.addresses.vault, true);
-    const vault = await w.ethers.getContractAt("IncomeVault", w.addresses.vault);
-    if (await vault.isPaused()) await vault.resume();
-    await w.done(w.alice, "invest deposit --amount 100000");
-    vaultShares = await vault.balanceOf(w.alice);
-    await vault.connect(w.alice).approve(w.addresses.exchange, MaxUint256);
     await deal.tokens[0]!.connect(w.alice).approve(w.addresses.exchange, MaxUint256);
   });
 
@@ -36,8 +29,6 @@ describe("Order files for vault shares, and in another currency", function () {
     w.write("order.json", JSON.stringify({ order: termsOf(order), signature }));
     return (await w.run(w.bob, "invest fill --order order.json")).code;
   }
-  const ofVault = (dollars: bigint) =>
-    fill({ shareToken: w.addresses.vault, shares: vaultShares, asset: w.addresses.asset, assets: dollars * w.unit });
   const inYen = (yen: bigint) =>
     fill({
       shareToken: deal.classTokens[0]!,
@@ -46,8 +37,6 @@ describe("Order files for vault shares, and in another currency", function () {
       assets: yen * 10n ** 18n,
     });
 
-  it("honest: vault shares of 100,000 dollars sell for that", async () => expect(await ofVault(100_000n)).to.equal(0));
-  it("abuse: they do not sell for 1,000,000", async () => expect(await ofVault(1_000_000n)).to.equal(1));
   it("honest: 1,000 shares sell for 147,000 yen", async () => expect(await inYen(147_000n)).to.equal(0));
   it("abuse: they do not sell for 147,000,000 yen", async () => expect(await inYen(147_000_000n)).to.equal(1));
 });

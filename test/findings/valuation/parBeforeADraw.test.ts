@@ -6,11 +6,6 @@ import { B, R, UNIT } from "../../contracts/capitalStage.ts";
 
 async function fallen() {
   const w = await capitalFixture();
-  for (const { tokens } of w.deals) {
-    const shares = 50_000n * UNIT;
-    const { order, signature } = await w.order(w.bob, tokens[0]!, { isSell: false, shares, assets: shares });
-    await w.vault.sell(order, signature, shares, 0);
-  }
   const deal = await raised(w, [1_250_000n]);
   for (const cents of [172, 148, 128, 110, 100]) await w.reprice(cents);
   await deal.facility.startFunding();
@@ -40,17 +35,15 @@ describe("Findings: escrow counted at par, although the sponsor could turn it in
     await expect(source.price()).to.be.revertedWithCustomError(source, "ClassPrice_NotDrawn");
   });
 
-  it("limits the draw to the fallen book value, so that the vault's shares keep their value", async () => {
+  it("limits the draw to the fallen book value, so that class B keeps its value", async () => {
     const w = await fallen();
-    const { vault, facility, bob, carol } = w;
-    await vault.connect(carol).requestRedeem(await vault.balanceOf(carol), carol, carol);
+    const { facility } = w;
     await w.refresh();
-    await expect(vault.fulfil()).to.be.revertedWithCustomError(vault, "Vault_NotDrawn");
-    const parAssets = await vault.convertToAssets(await vault.balanceOf(bob));
+    const parAssets = (await w.valuation.classValue(facility, B)).exitAssets;
     await expect(w.draw(4, 625_000n)).to.be.revertedWithCustomError(facility, "Facility_OverAdvance");
     await w.draw(4, 623_000n);
     await w.valuation.appraise(facility, [4]);
-    expect(await vault.convertToAssets(await vault.balanceOf(bob))).to.be.closeTo(parAssets, 1_000n * UNIT);
+    expect((await w.valuation.classValue(facility, B)).exitAssets).to.be.closeTo(parAssets, 4_000n * UNIT);
   });
 
   it("holds subscribers to a lot that had fallen before they read the list", async () => {
