@@ -143,10 +143,6 @@ groups:
         expr: rackbond_facility_unwindable_from_seconds > 0
         labels: { severity: critical }
         annotations: { summary: "{{ $labels.facility }} is about to be unwound. Cancel buy orders for its shares." }
-      - alert: RackbondVaultSuspended
-        expr: rackbond_vault_suspended_until_seconds > 0
-        labels: { severity: warning }
-        annotations: { summary: "Redemptions of the {{ $labels.currency }} vault are suspended. Expect a markdown." }
 
   - name: rackbond-agents
     rules:

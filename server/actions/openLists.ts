@@ -9,9 +9,6 @@ type Portal = NonNullable<ActionContext["api"]>;
 export const MAX_DRAFT_COUNT = 1_000;
 const PAGE_COUNT = 200;
 
-/** Whether an older server has refused a filter that it does not know. */
-const isUnknownFilter = (error: unknown) => (error as { code?: unknown }).code === "Request_Invalid";
-
 async function listFirst<T>(api: Portal, path: string, query: Record<string, string>, maxCount: number): Promise<T[]> {
   const search = new URLSearchParams({ ...query, limit: String(Math.min(maxCount, PAGE_COUNT)) });
   const items: T[] = [];
@@ -31,20 +28,9 @@ export async function listApplications(
   maxCount?: number,
 ): Promise<ApplicationHead[]> {
   const path = "v1/applications";
-  try {
-    return await (maxCount === undefined
-      ? api.list<ApplicationHead>(path, "before", query)
-      : listFirst<ApplicationHead>(api, path, query, maxCount));
-  } catch (error) {
-    if (!isUnknownFilter(error)) throw error;
-  }
-  const all = await api.list<ApplicationHead>(path, "before");
-  const sponsors = new Set(all.filter(({ facility }) => facility !== null).map(({ sponsor }) => sponsor));
-  const matches = ({ facility, closing, lotIds, sponsor }: ApplicationHead) =>
-    [undefined, facility !== null ? "Created" : closing === null ? "Open" : "Closed"].includes(query.state) &&
-    [undefined, ...lotIds].includes(query.lotId) &&
-    [undefined, String(sponsors.has(sponsor))].includes(query.sponsorHasFacility);
-  return (query.isReversed === "true" ? all.reverse() : all).filter(matches).slice(0, maxCount);
+  return await (maxCount === undefined
+    ? api.list<ApplicationHead>(path, "before", query)
+    : listFirst<ApplicationHead>(api, path, query, maxCount));
 }
 
 /** The newest `MAX_DRAFT_COUNT` drafts of the account that is signed in, and all that no stranger can have sent. */
@@ -53,12 +39,7 @@ export async function listDrafts(api: Portal): Promise<{ drafts: LeaseDraft[]; i
   const newest = await listFirst<LeaseDraft>(api, path, {}, MAX_DRAFT_COUNT + 1);
   const before = newest[MAX_DRAFT_COUNT - 1]?.draftId;
   if (before === undefined || newest.length === MAX_DRAFT_COUNT) return { drafts: newest, isWhole: true };
-  try {
-    const counted = await api.list<LeaseDraft>(path, "before", { before, isCounted: "true" });
-    const others = await listFirst<LeaseDraft>(api, path, { before, isCounted: "false" }, 1);
-    return { drafts: [...newest.slice(0, MAX_DRAFT_COUNT), ...counted], isWhole: others.length === 0 };
-  } catch (error) {
-    if (!isUnknownFilter(error)) throw error;
-    return { drafts: await api.list<LeaseDraft>(path, "before"), isWhole: true };
-  }
+  const counted = await api.list<LeaseDraft>(path, "before", { before, isCounted: "true" });
+  const others = await listFirst<LeaseDraft>(api, path, { before, isCounted: "false" }, 1);
+  return { drafts: [...newest.slice(0, MAX_DRAFT_COUNT), ...counted], isWhole: others.length === 0 };
 }

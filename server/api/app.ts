@@ -72,7 +72,6 @@ import { sessionRoutes } from "./routes/session.ts";
 import { statusRoutes, type OwnStatus } from "./routes/status.ts";
 import { streamRoutes } from "./routes/stream.ts";
 import { telemetryRoutes } from "./routes/telemetry.ts";
-import { vaultOutlookRoutes, vaultRoutes } from "./routes/vault.ts";
 import type { ReadingSink, Sinks } from "../ingest/sinks.ts";
 import { BEHIND_HEADER } from "../protocol/serverLag.ts";
 import { PACKED_TYPE } from "../protocol/telemetry/packed.ts";
@@ -266,7 +265,6 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   historyRoutes(app, sources);
   lotRoutes(app, sources);
   marketRoutes(app, sources);
-  vaultRoutes(app, sources);
   registryRoutes(app, sources);
   indexLists(app, sources);
   accessRoutes(app, sources);
@@ -291,7 +289,6 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   powerRoutes(app, sources);
   computeRoutes(app, sources.compute);
   accountRoutes(app, sources, documents);
-  vaultOutlookRoutes(app, sources);
   reportRoutes(app, sources, documents, config);
   paperRoutes(app, sources);
   telemetryRoutes(app, sources);

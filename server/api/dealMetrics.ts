@@ -1,20 +1,19 @@
 import { LRUCache } from "lru-cache";
 import { Gauge, Registry } from "prom-client";
 
-import { vaultsOf } from "../protocol/currencies.ts";
 import { LIVE_STATES } from "../protocol/deal.ts";
 import { ALL } from "../readmodel/pages.ts";
 import type { Sources } from "../readmodel/readmodel.ts";
 import { isOfRole, type Deadline } from "../schemas/deadlines.ts";
 
-// The metrics of running facilities, of the vaults and of deadlines, for Prometheus (docs/monitoring).
+// The metrics of running facilities and of deadlines, for Prometheus (docs/monitoring).
 
 /** Each lot is valued by the chain's node, so a result serves several scrapes. */
 const KEPT_MS = 60_000;
 
 /** Returns the function that makes the text. */
 export function dealMetrics(
-  sources: Pick<Sources, "facilities" | "lotAuctions" | "lotValues" | "energy" | "vault" | "deployment" | "deadlines">,
+  sources: Pick<Sources, "facilities" | "lotAuctions" | "lotValues" | "energy" | "deadlines">,
 ): () => Promise<string> {
   const measure = async (): Promise<string> => {
     const registry = new Registry();
@@ -29,7 +28,6 @@ export function dealMetrics(
       "facility_costs_over_fee",
       "metered operating costs less their fee in whole tokens, while that is an alert; else 0",
     );
-    const suspended = gauge("vault_suspended_until_seconds", "end of the running suspension, or 0", "currency");
 
     const all = { limit: ALL };
     for (const one of (await sources.facilities(all)).filter(({ state }) => LIVE_STATES.includes(state))) {
@@ -44,8 +42,6 @@ export function dealMetrics(
       const overAssets = costs?.isOverFee ? BigInt(costs.metered.costAssets) - BigInt(costs.feeAssets) : 0n;
       overFee.set({ facility }, Number(overAssets) / 10 ** one.assetDecimalCount);
     }
-    for (const place of vaultsOf(sources.deployment()))
-      suspended.set({ currency: place.code }, Number((await sources.vault(place)).suspendedUntilAt ?? 0));
     measureDeadlines(registry, await sources.deadlines());
     return await registry.metrics();
   };

@@ -90,7 +90,6 @@ export async function openapi(app: Api, version: string): Promise<void> {
         },
         { name: "markets", description: "Borrowing against class shares, and lending to it" },
         { name: "exchange", description: "Orders, trades, prices and compute rates" },
-        { name: "vault", description: "The income vault, which holds classes of several facilities" },
         { name: "registry", description: "Sites, nodes, GPU models, identities, and alerts" },
         { name: "power", description: "Demand response, energy sales, and mining with idle power" },
         { name: "bonds", description: "Bonds of operators and oracles, and disputes" },

@@ -120,15 +120,9 @@ export function apiAt(address: string, limits = LIMITS, what = "--api", cookie?:
   const request = async <T>(method: Method, path: string, body?: unknown) =>
     jsonIn(await answer(method, path, body)) as T;
 
-  const newChallenge = async (asked: object): Promise<{ challenge: Challenge; secret?: string }> => {
+  const newChallenge = async (asked: object): Promise<{ challenge: Challenge; secret: string }> => {
     const secret = randomBytes(32).toString("hex");
-    try {
-      return { challenge: await request<Challenge>("POST", "v1/session/challenge", { ...asked, secret }), secret };
-    } catch (error) {
-      // An API of 0.4.0 or older refuses the secret as an unknown field.
-      if (codeOf(error) !== "Request_Invalid") throw error;
-      return { challenge: await request<Challenge>("POST", "v1/session/challenge", asked) };
-    }
+    return { challenge: await request<Challenge>("POST", "v1/session/challenge", { ...asked, secret }), secret };
   };
 
   return {

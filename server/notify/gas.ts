@@ -8,7 +8,6 @@ import { parseDeployment } from "../protocol/deployment.ts";
 import { signerCards } from "../protocol/signerCards.ts";
 import { KEEPER_STATUS_PATH, KeeperStatusSchema, knownPartOf } from "../schemas/status.ts";
 import type { Notice } from "./notice.ts";
-import { unlessOlder } from "./olderServer.ts";
 
 // Warns before a gas key runs dry. The portal names the keys, and the user's own node tells their balances.
 
@@ -28,7 +27,7 @@ const ListSchema = Type.Object({ cards: Type.Array(Type.Unknown()) });
 
 /** Returns the function that finds the notices about some gas keys. It throws if it cannot tell which they are. */
 export function gasWatch(api: ApiClient, rpc: string, wanted: GasKeys, nowMs: () => number): () => Promise<Notice[]> {
-  const get = (path: string) => api.request<unknown>("GET", path).catch(unlessOlder(undefined));
+  const get = (path: string) => api.request<unknown>("GET", path);
 
   const keysOf = async ({ telemetry }: Contracts, chainId: number): Promise<{ keys: Key[]; unknown?: string[] }> => {
     if (wanted === "keeper") {

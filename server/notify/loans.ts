@@ -2,7 +2,7 @@ import { marketNow } from "../actions/lending/marketNow.ts";
 import type { ApiClient } from "../base/apiClient.ts";
 import { inTurn } from "../chain/events.ts";
 import { owedAssets } from "../model/market.ts";
-import { INTERFACES } from "../protocol/contracts.ts";
+import { interfacesOf } from "../protocol/contracts.ts";
 import { collateralPrices } from "../protocol/financing/collateralSale.ts";
 import { minedReceipt } from "../protocol/mined.ts";
 import { isContractFailure } from "../protocol/nodeError.ts";
@@ -11,7 +11,6 @@ import type { Facility } from "../schemas/api.ts";
 import type { Liquidation, Market } from "../schemas/markets.ts";
 import { incomeNotices, liquidationNotice, riskNotices, type LoanPlace } from "./loanWording.ts";
 import type { Notice } from "./notice.ts";
-import { unlessOlder } from "./olderServer.ts";
 import { priceOutlookOf, type Chain } from "./priceFalls.ts";
 import { createAmountFormatter } from "./wording.ts";
 
@@ -86,12 +85,10 @@ async function positionNotices(
   // The income repays the debt before any share is sold. What a flag has left of it may be frozen, and does not count.
   const debtAssets = owedAssets(totals, position.borrowShares) - (flaggedAt > 0n ? 0n : incomeAssets);
   if (debtAssets <= 0n) return income;
-  const outlook = await priceOutlookOf(api, chain, facility, market.classIndex!, nowAt)
-    .catch(unlessOlder(undefined))
-    .catch((error: unknown) => {
-      if (isContractFailure(error)) return null;
-      throw error;
-    });
+  const outlook = await priceOutlookOf(api, chain, facility, market.classIndex!, nowAt).catch((error: unknown) => {
+    if (isContractFailure(error)) return null;
+    throw error;
+  });
   const { collateralShares } = position;
   const loan = { debtAssets, collateralShares, lltvWad: params.lltv, price: prices?.exitPrice ?? null, flaggedAt };
   return [...riskNotices(place, loan, outlook), ...income];
@@ -101,7 +98,8 @@ async function isLiquidationOf({ provider, deployment }: Chain, account: string,
   const receipt = await minedReceipt(provider, one.transactionHash);
   if (receipt === undefined) throw new Error(`its node does not know the liquidation in ${one.transactionHash}`);
   return receipt.logs.some((log) => {
-    const event = log.address === deployment.addresses.markets ? INTERFACES.markets.parseLog(log) : null;
+    const event =
+      log.address === deployment.addresses.markets ? interfacesOf(deployment.addresses).markets.parseLog(log) : null;
     if (event?.name !== "Liquidate") return false;
     const { id, borrower, repaidAssets } = event.args.toObject() as Record<string, unknown>;
     return id === one.marketId && borrower === account && repaidAssets === BigInt(one.repaidAssets);

@@ -8,7 +8,6 @@ import { utcText } from "../protocol/calendar.ts";
 import { lotValueOf } from "../protocol/lotValue.ts";
 import { BPS, DAY_SEC } from "../protocol/units.ts";
 import type { Operation } from "../schemas/access.ts";
-import { allDeadlines } from "../schemas/allDeadlines.ts";
 import type { Facility, LotDetail } from "../schemas/api.ts";
 import type { Deadline } from "../schemas/deadlines.ts";
 import type { Lease } from "../schemas/leases.ts";
@@ -60,7 +59,7 @@ export async function priceOutlookOf(
   const priceWith = async (hardwareAssets: bigint) =>
     ((await own.enforcementAssets(capitalAssets + hardwareAssets))[classIndex]! * PRICE_SCALE) / shares;
   const barePrice = await priceWith(worth.hardwareAssets);
-  const deadlines = await allDeadlines(api, { facility: address });
+  const deadlines = await api.list<Deadline>("v1/deadlines", "after", { facility: address });
   const isNear = ({ dueAt }: Deadline) => BigInt(dueAt) <= nowAt + LEAD_SEC;
 
   const falls: ComingFall[] = [];

@@ -22,6 +22,10 @@ import { webhookRecipient } from "./webhook.ts";
 const Text = Type.String({ minLength: 1, maxLength: 2048 });
 const listOf = (maxItems: number) => Type.Optional(Type.Array(Text, { maxItems }));
 
+/** The subjects of the vault. A file may name them, and nothing is sent for them. */
+const RETIRED_SUBJECTS = ["redemptionready", "vaultsuspended"];
+const Subjects = listOf(SUBJECTS.length + RETIRED_SUBJECTS.length);
+
 /** The settings file. Its paths are relative to its folder. docs/guide/running/notices.md describes it. */
 const NotifyFile = Type.Object(
   {
@@ -54,8 +58,8 @@ const NotifyFile = Type.Object(
           secretFile: Type.Optional(Text),
           routingKeyFile: Type.Optional(Text),
           email: Type.Optional(Text),
-          subjects: listOf(SUBJECTS.length),
-          except: listOf(SUBJECTS.length),
+          subjects: Subjects,
+          except: Subjects,
         },
         strict,
       ),
@@ -139,6 +143,8 @@ export function readNotifySettings(
       `${JSON.stringify(text)} is not a subject; the subjects are ${SUBJECTS.join(", ")}; choose one of them`,
     );
   };
+  const readSubjects = (texts: readonly string[]) =>
+    texts.filter((text) => !RETIRED_SUBJECTS.includes(text.toLowerCase())).map(subjectOf);
   const roleOf = (text: string): RoleFilter => {
     const role = ROLE_FILTERS.find((name) => name === text.toLowerCase());
     if (role !== undefined) return role;
@@ -155,12 +161,10 @@ export function readNotifySettings(
   };
   const recipientOf = (recipient: NotifyFile["recipients"][number]): Recipient => {
     const { webhook, service, secretFile, routingKeyFile, email, subjects, except = [] } = recipient;
-    const wanted = new Set<Subject>(subjects === undefined ? SUBJECTS : [...subjects.map(subjectOf), "Unwatched"]);
-    for (const text of except) wanted.delete(subjectOf(text));
+    const wanted = new Set<Subject>(subjects === undefined ? SUBJECTS : [...readSubjects(subjects), "Unwatched"]);
+    for (const subject of readSubjects(except)) wanted.delete(subject);
     if (!wanted.has("Unwatched")) throw invalid('every recipient gets Unwatched; take it out of "except"');
-    const fromChain = (["RedemptionReady", "ClaimReady", "LoanAtRisk", "LoanLiquidated"] as const).find((subject) =>
-      wanted.has(subject),
-    );
+    const fromChain = (["ClaimReady", "LoanAtRisk", "LoanLiquidated"] as const).find((subject) => wanted.has(subject));
     if (fromChain !== undefined && subjects !== undefined && (given.rpc === undefined || given.account === undefined))
       throw invalid(`${fromChain} needs "account" and "rpc"`);
     if (webhook !== undefined && email === undefined) {

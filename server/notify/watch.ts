@@ -1,4 +1,3 @@
-import { allDeadlines } from "../schemas/allDeadlines.ts";
 import { SINGLE_TRY, apiAt, printable } from "../base/apiClient.ts";
 import { atMost } from "../chain/atMost.ts";
 import { inTurn } from "../chain/events.ts";
@@ -6,6 +5,7 @@ import { connectFirst } from "../chain/provider.ts";
 import { codeOf, messageOf } from "../base/failure.ts";
 import { sendOutbound } from "../base/outbound.ts";
 import type { Facility, LotDetail, LotMeterRecord, Summary } from "../schemas/api.ts";
+import type { Deadline } from "../schemas/deadlines.ts";
 import type { EnergyMonth } from "../schemas/energy.ts";
 import type { NextPayment } from "../schemas/facilities.ts";
 import type { Invoice, Lease } from "../schemas/leases.ts";
@@ -14,8 +14,7 @@ import { isUnknown } from "../schemas/unknownNode.ts";
 import type { Currency } from "../schemas/money.ts";
 import type { LotValue } from "../schemas/values.ts";
 import type { LotAuction } from "../schemas/workout.ts";
-import { answerOr, contractsAt } from "../protocol/contracts.ts";
-import { vaultsOf, withVault } from "../protocol/currencies.ts";
+import { contractsAt } from "../protocol/contracts.ts";
 import { parseDeployment } from "../protocol/deployment.ts";
 import { shownDebt } from "../wording/shownAmounts.ts";
 import { claimNotices } from "./claims.ts";
@@ -24,7 +23,6 @@ import { gasWatch } from "./gas.ts";
 import { lienNotices } from "./liens.ts";
 import { loanWatch, unwatchedLoanNotices } from "./loans.ts";
 import type { Notice } from "./notice.ts";
-import { unlessOlder } from "./olderServer.ts";
 import { archiveNotices } from "./oracles.ts";
 import type { Findings } from "./outbox.ts";
 import { subscriberNotices } from "./raises.ts";
@@ -41,8 +39,6 @@ import {
   createAmountFormatter,
   paymentNotices,
   prepaidNotices,
-  redemptionNotice,
-  suspensionNotice,
 } from "./wording.ts";
 
 // Asks the API, the chain and the agents what needs attention. It needs no key.
@@ -63,16 +59,10 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
   const own = async <T>(path: string, field: string) =>
     account === undefined ? [] : await api.list<T>(path, "after", { [field]: account });
   /** Anyone can pass any number of lots to the account. Those that were never attested cause no notice, and are not read. */
-  const ownLots = async (): Promise<LotDetail[]> => {
-    if (account === undefined) return [];
-    try {
-      return await api.list<LotDetail>("v1/lots", "after", { operator: account, isCounted: "true" });
-    } catch (error) {
-      // An older server does not know the filter.
-      if (codeOf(error) !== "Request_Invalid") throw error;
-      return await own<LotDetail>("v1/lots", "operator");
-    }
-  };
+  const ownLots = async (): Promise<LotDetail[]> =>
+    account === undefined
+      ? []
+      : await api.list<LotDetail>("v1/lots", "after", { operator: account, isCounted: "true" });
   const failedCounts = new Map<string, number>();
   const watchLoans = loanWatch(api);
   const gasWatches = (watched.gasKeys ?? []).map((keys) => ({
@@ -103,8 +93,6 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
   };
 
   const forHolders = async (facility: Facility, nowAt: bigint): Promise<Notice[]> => {
-    // A server from before 0.4.0 has none of these fields and routes.
-    if (!("workoutEvents" in facility)) return [];
     const ofLots = async <T>(list: string) =>
       facility.lotIds.length === 0 ? [] : await api.list<T>(`v1/facilities/${facility.address}/${list}`, "after");
     const auctions = await ofLots<LotAuction>("auctions");
@@ -123,12 +111,15 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
       ...facilities.map((facility) => ({ facility })),
     ];
     const signedIn = await signedInApi(watched);
-    const lists = await inTurn(filters, (filter) => allDeadlines(signedIn ?? api, { ...filter, isNear: "true" })).catch(
-      unlessOlder(undefined),
-    );
+    const lists = await inTurn(filters, (filter) =>
+      (signedIn ?? api).list<Deadline>("v1/deadlines", "after", { ...filter, isNear: "true" }),
+    ).catch((error: unknown) => {
+      if (codeOf(error) !== "Route_Unknown") throw error;
+      return undefined;
+    });
     if (lists === undefined) {
       const text =
-        "This server has no list of deadlines, so invoices, ratings and curves are not watched. It is an oracle, or needs an upgrade.";
+        "This server has no list of deadlines, so invoices, ratings and curves are not watched. It is an oracle; give the address of the portal.";
       return [{ id: "failed/deadlines", subject: "Unwatched", severity: "notice", text, page: "" }];
     }
     const notices = lists.flat().flatMap((deadline) => deadlineNotices(deadline, watched));
@@ -143,7 +134,7 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
     const newest: Record<string, string> =
       settledCount > NEW_INVOICE_COUNT ? { after: String(settledCount - NEW_INVOICE_COUNT - 1) } : {};
     const invoices = await api.list<Invoice>(`v1/leases/${leaseId}/invoices`, "after", newest);
-    const { items } = await get<{ items: Currency[] }>("v1/currencies").catch(unlessOlder({ items: [] }));
+    const { items } = await get<{ items: Currency[] }>("v1/currencies");
     const unit = [...items, ...facilities].find((one) => one.asset === asset);
     const money = createAmountFormatter(unit?.assetDecimalCount ?? 0, unit?.assetSymbol ?? `base units of ${asset}`);
     const code = items.find((one) => one.asset === asset)?.code;
@@ -191,13 +182,12 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
     for (const lease of new Map(leases.map((one) => [one.leaseId, one])).values())
       notices.push(...leaseNotices(lease, BigInt(summary.chainTimeAt)));
     notices.push(...(await ofDeadlines(all.map(({ address }) => address).filter((address) => named.has(address)))));
-    if (account !== undefined && rpc === undefined)
-      notices.push(...(await unwatchedLoanNotices(api).catch(unlessOlder([]))));
-    // A deadline replaces the notice with its id, which is all that an older server can tell.
+    if (account !== undefined && rpc === undefined) notices.push(...(await unwatchedLoanNotices(api)));
+    // A deadline replaces the notice with its id.
     return [...new Map(notices.map((notice) => [notice.id, notice])).values()];
   };
 
-  /** The API shows an account's claims, redemptions and loans only after a sign-in, so the contracts are asked. */
+  /** The API shows an account's claims and loans only after a sign-in, so the contracts are asked. */
   const ofChain = async (urls: string, controller: string): Promise<Notice[]> => {
     const deployment = parseDeployment(await get("v1/deployment"));
     const provider = await connectFirst(urls, deployment);
@@ -212,32 +202,8 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
         leaseAssets: [...rented, ...paid].map(({ asset }) => asset),
         facilities,
       });
-      notices.push(
-        ...(await watchLoans({ contracts, deployment, provider }, controller, facilities).catch(unlessOlder([]))),
-      );
-      notices.push(
-        ...(await subscriberNotices(api, contracts, { ...watched, account: controller }, facilities).catch(
-          unlessOlder([]),
-        )),
-      );
-      for (const place of vaultsOf(deployment)) {
-        const { vault } = withVault(contracts, place);
-        const untilAt = await answerOr(vault.suspendedUntilAt(), 0n);
-        if (untilAt > 0n && untilAt > (await provider.getBlock("latest"))!.timestamp) {
-          const isHolder = (await vault.balanceOf(controller)) > 0n || (await vault.requestIds(controller)).length > 0;
-          if (isHolder) notices.push(suspensionNotice(untilAt, place.code));
-        }
-        const assets = await vault.maxWithdraw(controller);
-        if (assets === 0n) continue;
-        const token = contracts.classToken(place.asset);
-        notices.push(
-          redemptionNotice(
-            assets,
-            createAmountFormatter(Number(await token.decimals()), await token.symbol()),
-            place.code,
-          ),
-        );
-      }
+      notices.push(...(await watchLoans({ contracts, deployment, provider }, controller, facilities)));
+      notices.push(...(await subscriberNotices(api, contracts, { ...watched, account: controller }, facilities)));
       return notices;
     } finally {
       provider.destroy();
@@ -274,6 +240,7 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
 
     if (account !== undefined || watched.facilities.length + roles.length > 0)
       await check("api", ofApi, unwatched("The API"));
+    // State files know the chain's notices by this name.
     if (account !== undefined && rpc !== undefined)
       await check("vault", () => ofChain(rpc, account), unwatched("The chain"));
     for (const { name, find } of gasWatches) await check(`gas/${name}`, find, unwatched(`The gas of the ${name}`));

@@ -7,7 +7,6 @@ import type { NextPayment } from "../schemas/facilities.ts";
 import type { Invoice, Lease } from "../schemas/leases.ts";
 import type { Alert } from "../schemas/registry.ts";
 import { addMonths, utcText } from "../protocol/calendar.ts";
-import { DOLLAR } from "../protocol/currencies.ts";
 import { invoiceNumber } from "../protocol/leasing/invoiceNumber.ts";
 import { HOUR_SEC } from "../protocol/seconds.ts";
 import { DAY_SEC, epochStartAt } from "../protocol/units.ts";
@@ -235,26 +234,6 @@ export function prepaidNotices(invoice: Invoice, nowAt: bigint, money: Money): N
       isRecord: true,
     },
   ];
-}
-
-export function redemptionNotice(assets: bigint, money: Money, code: string): Notice {
-  const [flag, query] = code === DOLLAR ? ["", ""] : [` --currency ${code}`, `?currency=${code}`];
-  const text = `The vault has ${money(assets)} ready for you. Take it in the portal, or with: rackbond invest take${flag}`;
-  const task = { command: `invest take${flag}`.split(" "), blanks: [] };
-  return {
-    id: `redemption${query}`,
-    subject: "RedemptionReady",
-    severity: "notice",
-    text,
-    page: `vault${query}`,
-    task,
-  };
-}
-
-export function suspensionNotice(untilAt: bigint, code: string): Notice {
-  const query = code === DOLLAR ? "" : `?currency=${code}`;
-  const text = `The guardian has suspended the redemptions of the ${printable(code)} vault until ${utcText(untilAt)}, which it does before a markdown. Requests are then paid at the price of that time.`;
-  return { id: `suspension${query}`, subject: "VaultSuspended", severity: "warning", text, page: `vault${query}` };
 }
 
 export function createAmountFormatter(decimalCount: number, symbol = "dollars"): Money {

@@ -16,7 +16,10 @@ export type Position = Pick<Log, "blockNumber" | "index">;
 
 const SLICE_MS = 50;
 
-/** The events that a book of the compute market is read from. It needs no approvals, which anyone can make for little gas. */
+/**
+ * The events that a book of the compute market is read from. It needs no approvals, which anyone can make for little gas,
+ * and none of the events that only older markets have.
+ */
 export const BOOK_EVENTS = INTERFACES.compute.fragments
   .filter((fragment) => EventFragment.isFragment(fragment))
   .map(({ name }) => name)

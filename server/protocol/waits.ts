@@ -20,11 +20,9 @@ export type DateCause =
   | { readonly kind: "NotPaying"; readonly state: (typeof FACILITY_STATES)[number] }
   | { readonly kind: "DateToCome"; readonly untilAt: bigint };
 
-/** Why an appraisal, the vault's queue or a liquidation waits. */
+/** Why an appraisal or a liquidation waits. */
 type CapitalCause =
-  | { readonly kind: "InputOld"; readonly untilAt: bigint }
-  | { readonly kind: "BatchOpen" | "ExitTooLow" | "Suspended" | "InvoiceOpen"; readonly untilAt: bigint }
-  | { readonly kind: "NotDrawn"; readonly classToken: string }
+  | { readonly kind: "InputOld" | "InvoiceOpen"; readonly untilAt: bigint }
   | { readonly kind: "LotDark"; readonly lotIds: readonly bigint[] }
   | { readonly kind: "TooDear" | "NearLimit" | "MayNotHold" | "NoMoney" };
 
@@ -141,16 +139,8 @@ function causeText(cause: Cause): string {
       return cause.untilAt === 0n
         ? "there is no current value, because an input is missing or too old"
         : `the value cannot be renewed: its oldest input is valid only until ${utcText(cause.untilAt)}, and a newer one is needed`;
-    case "BatchOpen":
-      return `new requests can join this batch until ${minuteText(cause.untilAt)}; it is paid after that`;
-    case "ExitTooLow":
-      return `the vault's exit value is too far below its entry value; redeemers can cancel, and the next step allows one per cent more from ${minuteText(cause.untilAt)}`;
     case "InvoiceOpen":
       return `it expires at ${minuteText(cause.untilAt)}, when an open invoice is due; it is renewed after the payment or that time`;
-    case "Suspended":
-      return `the guardian has suspended redemptions until ${minuteText(cause.untilAt)}`;
-    case "NotDrawn":
-      return `the vault holds the tranche ${cause.classToken} at par, and pays once its facility has ended its draws`;
     case "TooDear":
       return "buying the collateral would cost more than it is worth";
     case "NearLimit":

@@ -8,7 +8,7 @@ import type { CallProvider } from "../chain/contractCalls.ts";
 import { contractsAfter } from "../chain/contractsAt.ts";
 import { eventSql } from "../chain/eventFields.ts";
 import type { BlockRow, View } from "../chain/events.ts";
-import { vaultIn, vaultsOf, withVault } from "../protocol/currencies.ts";
+import { vaultsOf } from "../protocol/currencies.ts";
 import { demand } from "../protocol/refusal.ts";
 import { openBlocklistedMakers } from "./markets/blocklistedMakers.ts";
 import { marketBookOf, marketIds, type MarketBook } from "./markets/books.ts";
@@ -38,7 +38,6 @@ import {
   type OrderRow,
 } from "./markets/orders.ts";
 import { classPrice, indexDaysBefore, indexPrices } from "./markets/prices.ts";
-import { batchesAfter, holdingsNow, requestsOf, vaultNow } from "./markets/vault.ts";
 import { keyOf, openRecent } from "./recent.ts";
 import type { Store } from "../store/store.ts";
 import { sharedHead, viewsOf } from "./views.ts";
@@ -68,7 +67,7 @@ const MAX_SCANNED_COUNT = 1_000;
 const NONE: ReadonlySet<bigint> = new Set();
 
 /**
- * The queries on markets, exchange, prices and vault. Events are read in one view. What only the contracts know is
+ * The queries on markets, exchange and prices. Events are read in one view. What only the contracts know is
  * asked for at that view's block.
  */
 export function tradingSources({ store, provider, deployment }: ChainOptions) {
@@ -278,26 +277,6 @@ export function tradingSources({ store, provider, deployment }: ChainOptions) {
     },
 
     indexDays: (model: string, page: PageBefore<bigint>) => view(({ db }) => indexDaysBefore(db, model, page)),
-
-    async vault(place = vaultIn(deployment)) {
-      const { head, classes } = await view(async ({ db, head: at }) => ({ head: at, classes: await classesOf(db) }));
-      return await vaultNow(withVault(contractsOf(head), place), store.db, classes, head);
-    },
-
-    async vaultHoldings({ limit, after }: PageAfter<string>, place = vaultIn(deployment)) {
-      const { head, classes } = await view(async ({ db, head: at }) => ({ head: at, classes: await classesOf(db) }));
-      const holdings = await holdingsNow(withVault(contractsOf(head), place), classes, head);
-      return holdings.filter((one) => after === undefined || rankOf(one.classToken) > rankOf(after)).slice(0, limit);
-    },
-
-    /** Redemption batches, or the requests of one account, by requestId. */
-    vaultRequests: (page: PageAfter<bigint>, controller?: string, place = vaultIn(deployment)) =>
-      recent.of(keyOf("vaultRequests", page, controller, place.code), async () => {
-        const head = await view((now) => Promise.resolve(now.head));
-        const contracts = withVault(contractsOf(head), place);
-        if (controller !== undefined) return await requestsOf(contracts, controller, page);
-        return await batchesAfter(contracts, store.db, page);
-      }),
   };
 }
 

@@ -119,17 +119,17 @@ export const SummarySchema = Type.Object(
       {
         unsafeFacilities: ModuleStateSchema,
         lending: ModuleStateSchema,
-        vault: ModuleStateSchema,
         spot: ModuleStateSchema,
         auctions: ModuleStateSchema,
         power: ModuleStateSchema,
       },
       {
         ...strict,
-        description: "what takes new business; limited: only from admitted accounts, or a vault that cannot invest",
+        description:
+          "what takes new business; limited: only from admitted accounts; all are closed on a deployment of 0.10.0 or earlier",
       },
     ),
-    usedModules: Type.Array(oneOf(["lending", "power", "spot", "vault"]), {
+    usedModules: Type.Array(oneOf(["lending", "power", "spot"]), {
       description: "those that were ever used, and so may hold money; spot includes auctions",
     }),
   },

@@ -14,17 +14,6 @@ import {
 
 // The list of deadlines (docs/guide/running/notices.md).
 
-/** Clients of version 0.5.0 do not know these, so the list has them only on request. */
-export const LATER_KINDS = [
-  "RentStalled",
-  "OracleSilence",
-  "TelemetryHalted",
-  "FaultSearch",
-  "LotRelease",
-  "PauseBorrowing",
-  "OracleBondShort",
-] as const;
-
 export const DEADLINE_KINDS = [
   "InvoiceDue",
   "LeaseDefault",
@@ -57,7 +46,13 @@ export const DEADLINE_KINDS = [
   "Maturity",
   "CredentialExpiring",
   "CredentialRequests",
-  ...LATER_KINDS,
+  "RentStalled",
+  "OracleSilence",
+  "TelemetryHalted",
+  "FaultSearch",
+  "LotRelease",
+  "PauseBorrowing",
+  "OracleBondShort",
 ] as const;
 
 export const DEADLINE_ROLES = [...OWN_ROLES, "investor", "provider", "insurer", "anyone", ...AUTHORITY_ROLES] as const;
@@ -106,10 +101,7 @@ const FILTERS = {
   isNear: Type.Optional(Flag),
 };
 
-export const DeadlinesQuerySchema = Type.Object(
-  { limit: PageLimit, after: Type.Optional(U64), ...FILTERS, allKinds: Type.Optional(Flag) },
-  strict,
-);
+export const DeadlinesQuerySchema = Type.Object({ limit: PageLimit, after: Type.Optional(U64), ...FILTERS }, strict);
 export const DeadlineFeedQuerySchema = Type.Object(
   { ...FILTERS, language: Type.Optional(queryChoice(["en", "ja"])) },
   strict,

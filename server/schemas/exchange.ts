@@ -2,7 +2,6 @@ import { Type, type Static } from "typebox";
 import {
   Address,
   Amount,
-  Bps,
   Count,
   Hash,
   PageLimit,
@@ -17,7 +16,7 @@ import {
 } from "../protocol/schemaTypes.ts";
 import { HeldUntilAt } from "./values.ts";
 
-// The REST API's requests and answers about the exchange, the vault and prices.
+// The REST API's requests and answers about the exchange and prices.
 
 /** The states of an order, as in `ShareExchange`. */
 export const ORDER_STATUSES = [
@@ -192,135 +191,9 @@ export const IndexDaySchema = Type.Object(
   strict,
 );
 
-/**
- * The income vault. Prices are in whole assets per whole share: the exit price for redeemers, the entry price for
- * depositors.
- */
-export const VaultSchema = Type.Object(
-  {
-    address: Address,
-    asset: Address,
-    name: Type.String(),
-    symbol: Type.String(),
-    shareDecimalCount: Type.Integer({ minimum: 0, maximum: 24 }),
-    totalShares: Amount,
-    exitAssets: Amount,
-    entryAssets: Amount,
-    exitWad: Wad,
-    entryWad: Wad,
-    isUsable: Type.Boolean({ description: "true if the vault has a current value for deposits and redemptions" }),
-    isPaused: Type.Boolean(),
-    cashAssets: Amount,
-    setAsideAssets: Amount,
-    freeAssets: Amount,
-    pendingShares: Amount,
-    maxDiscountBps: Bps,
-    maxDailyLossBps: Bps,
-    openRequestId: U64,
-    fillableAt: orNull(UnixTime),
-    steps: Type.Optional(
-      Type.Object(
-        {
-          leastWad: Wad,
-          stepCount: Count,
-          neededStepCount: Type.Integer({
-            minimum: 0,
-            description: "steps that a batch needs in all before it is paid, at the present values",
-          }),
-          nextStepAt: orNull(UnixTime),
-        },
-        {
-          ...strict,
-          description:
-            "the least exit price at which the oldest batch is paid, and its steps; contracts from before version 0.3.0 lack it",
-        },
-      ),
-    ),
-    isSeniorOnly: Type.Optional(Type.Boolean({ description: "the contract can never hold a residual class" })),
-    shortAssets: Type.Optional(
-      Type.String({
-        ...Amount,
-        description:
-          "what senior classes lack of their claims at exit; deposits stop above maxDiscountBps of entryAssets; contracts from before version 0.3.0 lack it",
-      }),
-    ),
-    suspendedUntilAt: Type.Optional(
-      Type.Union([UnixTime, Type.Null()], {
-        description: "the end of a running suspension of redemptions; contracts from before version 0.4.0 lack it",
-      }),
-    ),
-    undrawnClassTokens: Type.Optional(
-      Type.Array(Address, {
-        description:
-          "held classes whose sponsors can still draw; batches with a request since their purchase wait for that; contracts from before version 0.4.0 lack it",
-      }),
-    ),
-  },
-  strict,
-);
-
-/** A class that the vault may hold. */
-export const VaultHoldingSchema = Type.Object(
-  {
-    classToken: Address,
-    facility: Address,
-    classIndex: Count,
-    symbol: Type.String(),
-    shares: Amount,
-    exitAssets: Amount,
-    entryAssets: Amount,
-    incomeAssets: Amount,
-    facilityCapAssets: Amount,
-    facilityEntryAssets: Amount,
-    computedAt: UnixTime,
-    maxAgeSec: Count,
-    heldUntilAt: Type.String({
-      ...UnixTime,
-      description: "0; on contracts from before version 0.3.0 the end of a hold",
-    }),
-    isUsable: Type.Boolean(),
-    offeredAssets: Type.Union([Amount, Type.Null()], {
-      description: "the falling price of all these shares, if the vault offers its claim on a closed facility",
-    }),
-  },
-  strict,
-);
-const currency = Type.Optional(
-  Type.String({ pattern: "^[A-Z]{3}$", description: "currency of the vault; default: USD" }),
-);
-export const VaultQuerySchema = Type.Object({ currency }, strict);
-export const VaultHoldingsQuerySchema = Type.Object(
-  { limit: PageLimit, after: Type.Optional(Address), currency },
-  strict,
-);
-
-/** Redemptions that are not finished: a whole batch, or one account's part of it. */
-export const VaultRequestSchema = Type.Object(
-  {
-    requestId: U64,
-    controller: orNull(Address),
-    openedAt: UnixTime,
-    fillableAt: UnixTime,
-    pendingShares: Amount,
-    claimableShares: Amount,
-    claimableAssets: Amount,
-    cancelledShares: Amount,
-    filledBps: Bps,
-  },
-  strict,
-);
-/** A page of batches. With `controller` it has an account's own requests. */
-export const VaultRequestsQuerySchema = Type.Object(
-  { limit: PageLimit, after: Type.Optional(U64), controller: Type.Optional(Address), currency },
-  strict,
-);
-
 export type OrderTerms = Static<typeof OrderTermsSchema>;
 export type SignedOrder = Static<typeof SignedOrderSchema>;
 export type OrderRecord = Static<typeof OrderSchema>;
 export type FillRecord = Static<typeof FillSchema>;
 export type Price = Static<typeof PriceSchema>;
 export type IndexDay = Static<typeof IndexDaySchema>;
-export type Vault = Static<typeof VaultSchema>;
-export type VaultHolding = Static<typeof VaultHoldingSchema>;
-export type VaultRequest = Static<typeof VaultRequestSchema>;

@@ -15,7 +15,7 @@ import {
   Wad,
 } from "../protocol/schemaTypes.ts";
 import { DAY_COUNTS } from "../protocol/calendar.ts";
-import { CAUTIONS, RULE_CAUTIONS } from "../protocol/financing/cautions.ts";
+import { CAUTIONS } from "../protocol/financing/cautions.ts";
 import { PAYMENT_WAITS } from "../protocol/waits.ts";
 import {
   FACILITY_STATES,
@@ -216,9 +216,6 @@ export const FacilitySchema = Type.Object(
     borrower: Type.Union([Address, Type.Null()], {
       description: "in a loan, the only account that can subscribe to the residual class",
     }),
-    ruleCautions: Type.Array(Type.Object({ code: oneOf(RULE_CAUTIONS), text: Type.String() }, strict), {
-      description: "further cautions: what contracts of version 0.3.0 and an undeclared owner mean for a holder",
-    }),
     ...WorkoutSchema.properties,
     plantedLeaseIds: Type.Array(U64, {
       description:
@@ -252,7 +249,7 @@ export const FacilitySchema = Type.Object(
     ),
     knownIssues: Type.Array(Count, {
       description:
-        "the numbers of the contracts' known issues that these terms expose it to (docs/rules/known-issues.md); loans against its shares, the vault, insurance and GPU-hours add others",
+        "the numbers of the contracts' known issues that these terms expose it to (docs/rules/known-issues.md); loans against its shares, insurance and GPU-hours add others",
     }),
     isBeforeRevision: Type.Boolean({
       description: "whether its system has the contracts of 0.9.0 or earlier, with further errors that later ones lack",
@@ -400,7 +397,7 @@ export const HolderSchema = Type.Object(
     frozenShares: Amount,
     isFrozen: Type.Boolean(),
     isListed: Type.Boolean({
-      description: "true for a contract that is allowed to hold shares, such as a market or the vault",
+      description: "true for a contract that is allowed to hold shares, such as a market",
     }),
     country: orNull(CountryCode),
     category: oneOf(INVESTOR_CATEGORIES),

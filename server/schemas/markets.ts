@@ -56,7 +56,11 @@ export const MarketSchema = Type.Object(
       description: "interest that lenders earn after the fee, per year, compounded",
     }),
     rateAtTargetBps: orNull(
-      Type.Integer({ minimum: 0, description: "interest rate at the target utilization, per year, not compounded" }),
+      Type.Integer({
+        minimum: 0,
+        description:
+          "interest rate at the target utilization, per year, not compounded; only of an older deployment's adaptive rate",
+      }),
     ),
     feeBps: Bps,
     isBorrowingPaused: Type.Boolean(),

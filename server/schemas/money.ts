@@ -83,7 +83,7 @@ export const PositionSchema = Type.Object(
     valueComputedAt: orNull(UnixTime),
     isValueUsable: Type.Boolean(),
     /** The state of the class's price, or `Escrow` while the subscribed money waits for the raise's end or a refund. */
-    valueState: Type.Optional(oneOf([...PRICE_STATES, "Escrow"] as const)),
+    valueState: oneOf([...PRICE_STATES, "Escrow"] as const),
     xirrBps: Type.Union([SignedBps, Type.Null()], {
       description:
         "yearly return (XIRR) of all payments and the present value; transfers count with their value then; null until the money has been invested for 180 days on average",
@@ -113,7 +113,7 @@ const TotalSchema = Type.Object(
   strict,
 );
 
-/** An account's shares of the vault. The value is that of all shares at the exit price, also of those in the queue. */
+/** An account's shares of an older deployment's vault. The value is that of all shares at the exit price, also of those in the queue. */
 const VaultPositionSchema = Type.Object(
   {
     asset: Address,
@@ -190,7 +190,9 @@ export const PortfolioSchema = Type.Object(
     method: oneOf(BASIS_METHODS),
     positions: Type.Array(PositionSchema),
     totals: Type.Array(TotalSchema),
-    vault: orNull(VaultPositionSchema),
+    vault: Type.Union([VaultPositionSchema, Type.Null()], {
+      description: "only on a deployment of 0.10.0 or earlier; `rackbond exit` takes this money out",
+    }),
     otherVaults: Type.Optional(
       Type.Array(VaultPositionSchema, { description: "those in other currencies than the dollar" }),
     ),
@@ -321,7 +323,9 @@ export const TaxYearSchema = Type.Object(
           gainAssets: SignedAmount,
           lossAssets: Amount,
           feeAssets: Amount,
-          vaultGainAssets: SignedAmount,
+          vaultGainAssets: Type.Optional(
+            Type.String({ ...SignedAmount, description: "only on a deployment of 0.10.0 or earlier" }),
+          ),
           lendingInterestAssets: SignedAmount,
           loanInterestAssets: Type.String({ ...SignedAmount, description: "interest that was paid on loans" }),
           claimedAssets: Type.String({

@@ -51,7 +51,7 @@ export const FacilityPoolSchema = Type.Object(
     lowestEvidenceClass: orNull(Count),
     lesseeCount: count("the lessees of running leases"),
     optionCount: count("running leases with a purchase option"),
-    usageLeaseCount: Type.Optional(count("running leases with rent by use, which is never committed")),
+    usageLeaseCount: count("running leases with rent by use, which is never committed"),
     earlyExit: Type.Optional(EarlyExitSchema),
     shortBondCount: count("lots whose performance deposit is too small"),
     listingWarningCount: count(

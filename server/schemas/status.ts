@@ -63,9 +63,7 @@ export const KeeperProbeSchema = Type.Object(
   {
     ...Service,
     obstacle: orNull(oneOf(Object.keys(KEEPER_OBSTACLES) as KeeperObstacle[])),
-    facilities: Type.Optional(
-      Type.Array(Address, { description: "the facilities that it serves; a keeper of 0.8.0 or older does not say" }),
-    ),
+    facilities: Type.Array(Address, { description: "the facilities that it serves" }),
   },
   strict,
 );

@@ -24,7 +24,7 @@ export const HeldUntilAt = Type.Union([UnixTime, Type.Null()], {
 });
 
 /**
- * The value of a class: the exit value for redeemers, the entry value for depositors. Prices are per share, yields per
+ * The value of a class: the exit value for those who sell, the entry value for those who buy. Prices are per share, yields per
  * year.
  */
 const ClassValueSchema = Type.Object(

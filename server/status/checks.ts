@@ -8,15 +8,7 @@ import { KEEPER_STATUS_PATH, KeeperStatusSchema, type KeeperStatus } from "../sc
 import { TIMEOUT_MS, serverAt, type Server } from "./asking.ts";
 import { firmsOf } from "./cards.ts";
 import { judgeCertificates, listPorts, readCertificates } from "./certificates.ts";
-import {
-  bondFindings,
-  checkVaults,
-  gasFindings,
-  readGasKeys,
-  reportFindings,
-  roleFinding,
-  type GasKey,
-} from "./contracts.ts";
+import { bondFindings, gasFindings, readGasKeys, reportFindings, roleFinding, type GasKey } from "./contracts.ts";
 import { differenceFindings } from "./differences.ts";
 import { ORACLE_CHECK, checked, type CheckLine, type Finding } from "./findings.ts";
 import { checkKeepers, listKeepers } from "./keepers.ts";
@@ -37,8 +29,6 @@ export interface Target {
   readonly allowPrivate?: boolean | undefined;
   /** The report address of the only oracle that matters, besides the quorum. The platform's services are then left out. */
   readonly onlyOracle?: string | undefined;
-  /** Whether the vaults' holdings are read too. A watcher's budget of requests has no room for that. */
-  readonly checksVaults?: boolean;
 }
 
 /** What a check has learned. The next one uses it in place of a portal or a node that is away. */
@@ -128,8 +118,6 @@ export async function checkNetwork(target: Target, before: Known = {}): Promise<
       });
       return checked(subject, checks[subject] ?? unchecked);
     });
-    if (network !== undefined && target.checksVaults === true)
-      checking.push(checked("Vault", () => checkVaults(network)));
     const lines = (await Promise.all(checking)).flat();
     for (const name of lines.flatMap(({ watch }) => watch?.unknown ?? [])) unknown.add(name);
     return { lines, known, unknown };

@@ -13,7 +13,6 @@ import { TEST_SYMBOL } from "../deploy/parameters.ts";
 import { ZERO_BYTES32 } from "../protocol/bytes.ts";
 import { utcText } from "../protocol/calendar.ts";
 import { answerOr } from "../protocol/contracts.ts";
-import { findHeldCallTables, VAULT_REMEDY } from "../protocol/financing/callTable.ts";
 import { counted } from "../protocol/plural.ts";
 import { Address, U64 } from "../protocol/schemaTypes.ts";
 import { epochEndAt } from "../protocol/units.ts";
@@ -158,12 +157,6 @@ export async function bondFindings(
   if (symbol !== TEST_SYMBOL) return findings;
   const worthless = "bonds are in the test token, which anybody can mint, so they secure nothing";
   return findings.map((finding) => ({ ...finding, state: "warn", text: `${finding.text}; ${worthless}` }));
-}
-
-/** A line for each equity with a table of call prices that a vault lists; none if all is well. */
-export async function checkVaults({ contracts, deployment }: Network): Promise<Finding[]> {
-  const held = await findHeldCallTables(contracts, deployment);
-  return held.map(({ text }) => ({ state: "warn", text, remedy: VAULT_REMEDY }));
 }
 
 export interface GasKey {

@@ -115,19 +115,9 @@ async function findUnserved(network: Network, served: Deployment, keepers: reado
   const open = states.filter(({ state }) => state !== "Closed" && state !== "Refunding");
   if (open.length === 0) return [];
 
-  const unknown = ours.find(({ keeper }) => keeper?.facilities === undefined);
-  if (unknown !== undefined || ours.length === 0) {
+  if (ours.length === 0 || ours.some(({ keeper }) => keeper === null)) {
     const text = `not checked whether a keeper serves ${open.length === 1 ? `the facility ${open[0]!.address}` : `${open.length} facilities`}`;
-    if (unknown?.state !== "running") return [{ state: "warn", text, watch: { unknown: ["facilities"] } }];
-    return [
-      {
-        state: "warn",
-        text: `${text}, because ${unknown.name} does not list its facilities`,
-        consequence: UNWATCHED,
-        remedy: "The platform upgrades the keeper and the API",
-        watch: { key: "facilities", needs: ["chain"], unknown: ["facilities"] },
-      },
-    ];
+    return [{ state: "warn", text, watch: { unknown: ["facilities"] } }];
   }
   return open.map(({ address, state }) => {
     const isPaying = PAYING_STATES.includes(state);

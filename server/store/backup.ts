@@ -27,6 +27,7 @@ const TABLES: Readonly<Record<string, string>> = {
   hosts: "operator, node_id",
   ended_sessions: "session_id",
   past_prices: "block_hash",
+  // Only an older deployment has these rows, and nothing can restore them.
   vault_prices: "day_index",
   equivocations: "epoch",
 };

@@ -42,15 +42,7 @@ import type { CredentialRequestSchema, GateSchema, PermissionSchema } from "../.
 import type { DeadlineSchema } from "../../server/schemas/deadlines.ts";
 import type { DemoSchema } from "../../server/schemas/demo.ts";
 import type { EnergyMonthSchema } from "../../server/schemas/energy.ts";
-import type {
-  FillSchema,
-  IndexDaySchema,
-  OrderSchema,
-  PriceSchema,
-  VaultHoldingSchema,
-  VaultRequestSchema,
-  VaultSchema,
-} from "../../server/schemas/exchange.ts";
+import type { FillSchema, IndexDaySchema, OrderSchema, PriceSchema } from "../../server/schemas/exchange.ts";
 import type {
   CalendarDateSchema,
   FacilitySchema,
@@ -118,7 +110,6 @@ import type {
   LotValueSchema,
   SeniorFeesSchema,
 } from "../../server/schemas/values.ts";
-import type { VaultOutlookSchema } from "../../server/schemas/vaultOutlook.ts";
 import type { WalletChainSchema } from "../../server/schemas/walletChain.ts";
 import type { LotAuctionSchema } from "../../server/schemas/workout.ts";
 
@@ -262,8 +253,4 @@ export interface Answers {
   "/v1/status/keeper": Static<typeof KeeperStatusSchema>;
   "/v1/status/oracle": Static<typeof OracleStatusSchema>;
   "/v1/summary": Static<typeof SummarySchema>;
-  "/v1/vault": Static<typeof VaultSchema>;
-  "/v1/vault/holdings": Page<Static<typeof VaultHoldingSchema>>;
-  "/v1/vault/outlook": Static<typeof VaultOutlookSchema>;
-  "/v1/vault/requests": Page<Static<typeof VaultRequestSchema>>;
 }

@@ -7,7 +7,6 @@ import type { Deadline } from "../../schemas/deadlines.ts";
 import { countryName } from "../../wording/countries.ts";
 import type { ActionContext } from "../action.ts";
 import { clausesOf } from "../sponsor/callWords.ts";
-import { allDeadlines } from "../../schemas/allDeadlines.ts";
 import { inputOf, modelNameOf } from "./inputs.ts";
 import { unfrozenWarnings } from "./lostWallet.ts";
 import { dealItems } from "./queuedDeals.ts";
@@ -42,7 +41,7 @@ export async function queueOf(
   viewer?: string,
 ): Promise<QueueItem[]> {
   const [deadlines, operations] = await Promise.all([
-    allDeadlines(chain.api!, { role: "staff" }),
+    chain.api!.list<Deadline>("v1/deadlines", "after", { role: "staff" }),
     chain.api!.list<Operation>("v1/access/operations", "before"),
   ]);
   const proposals = operations.filter(({ state }) => state === "Waiting" || state === "Ready");

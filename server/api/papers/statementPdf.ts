@@ -20,6 +20,8 @@ interface StatementBooks extends TaxBooks {
   readonly loans: readonly ClosingLoan[];
   /** Empty if the year is over, because the prices and the cash of a past day are not kept. */
   readonly wealth: readonly Wealth[];
+  /** Only an older deployment has one. */
+  readonly hasVault: boolean;
 }
 
 /** Anyone can send an account any number of small transfers, and give a token any symbol. */
@@ -30,7 +32,7 @@ const short = (symbol: string) => symbol.slice(0, MAX_SYMBOL_LENGTH);
 
 /** An account's year as a PDF on A4 across: its totals, holdings and entries, with every digit. */
 export async function statementPdf(books: StatementBooks, language: Language): Promise<Buffer> {
-  const { sums, entries, balances, loans, wealth, asOfAt } = books;
+  const { sums, entries, balances, loans, wealth, asOfAt, hasVault } = books;
   const words = STATEMENT_WORDS[language];
   const isOver = yearOf(asOfAt) > sums.year;
   const tables: BookletTable[] = [
@@ -47,7 +49,7 @@ export async function statementPdf(books: StatementBooks, language: Language): P
         ]),
     })),
     {
-      title: words.balances,
+      title: hasVault ? words.balancesWithVault : words.balances,
       maxWidth: NARROW_WIDTH,
       widths: [2, 7, 3],
       isFigure: (column) => column === 2,
@@ -71,7 +73,7 @@ export async function statementPdf(books: StatementBooks, language: Language): P
         exactText(assets, coin.decimalCount),
       ]),
     },
-    ...wealth.map((one) => wealthTable(one, language)),
+    ...wealth.map((one) => wealthTable(one, hasVault, language)),
     entriesTable(entries, language),
     { title: words.notes, widths: [1], rows: taxNotesOf(sums.totals, entries).map((note) => [note[language]]) },
   ];
@@ -92,7 +94,7 @@ export async function statementPdf(books: StatementBooks, language: Language): P
   );
 }
 
-function wealthTable(wealth: Wealth, language: Language): BookletTable {
+function wealthTable(wealth: Wealth, hasVault: boolean, language: Language): BookletTable {
   const words = NET_VALUE_WORDS[language];
   const rowOf = (title: string, assets: string | null, sign = 1n) => [
     title,
@@ -100,7 +102,7 @@ function wealthTable(wealth: Wealth, language: Language): BookletTable {
   ];
   const rows = [
     rowOf(words.tranches, wealth.classAssets),
-    rowOf(words.vault, wealth.vaultAssets),
+    ...(hasVault ? [rowOf(words.vault, wealth.vaultAssets)] : []),
     rowOf(words.lent, wealth.lentAssets),
     rowOf(words.claimable, wealth.claimableAssets),
     rowOf(words.cash, wealth.cashAssets),

@@ -81,8 +81,7 @@ export function accountRoutes(app: Api, sources: Sources, documents: Documents):
       config: { isPrivate: true, isKeptForViewer: true },
       schema: {
         operationId: "getPortfolio",
-        summary:
-          "An account's classes, vault shares and loans, with value and return; only for the account itself and auditors",
+        summary: "An account's classes and loans, with value and return; only for the account itself and auditors",
         tags: ["accounts"],
         params: AccountParamsSchema,
         querystring: PortfolioQuerySchema,
@@ -103,7 +102,7 @@ export function accountRoutes(app: Api, sources: Sources, documents: Documents):
       schema: {
         operationId: "listFlows",
         summary: "Everything that changed an account's shares, oldest first, with cost and gain",
-        description: "Only classes. The files of `…/tax/{year}` have the vault and the markets too.",
+        description: "Only classes. The files of `…/tax/{year}` have the markets and an older deployment's vaults too.",
         tags: ["accounts"],
         params: AccountParamsSchema,
         querystring: FlowsQuerySchema,
@@ -161,7 +160,7 @@ export function accountRoutes(app: Api, sources: Sources, documents: Documents):
       config: { isPrivate: true },
       schema: {
         operationId: "getTaxWorkbook",
-        summary: "All that an account did in a year, in classes, vault and markets, as a workbook for a tax adviser",
+        summary: "All that an account did in a year, in classes and markets, as a workbook for a tax adviser",
         tags: ["accounts"],
         params: TaxParamsSchema,
         querystring: TaxQuerySchema,

@@ -4,7 +4,7 @@ import { allowances, spend } from "../../base/allowance.ts";
 import type { Config } from "../../base/config.ts";
 import { codeOf } from "../../base/failure.ts";
 import { RetryLater } from "../../base/retryLater.ts";
-import { INTERFACES } from "../../protocol/contracts.ts";
+import { interfacesOf } from "../../protocol/contracts.ts";
 import type { PublicDeployment } from "../../protocol/deployment.ts";
 import { isContractFailure } from "../../protocol/nodeError.ts";
 import { EXECUTION_TOPICS } from "../../protocol/safe.ts";
@@ -86,7 +86,8 @@ function isOwnSearch({ address, topics = [] }: LogSearch, deployment: PublicDepl
   const own = [...Object.values(system), ...[...vaults, ...replacedFaults].map((one) => one.address)];
   if (own.some((one) => one.toLowerCase() === address.toLowerCase())) return true;
   const events = [topics[0] ?? []].flat();
-  const isKnown = (topic: string) => EXECUTION_TOPICS.includes(topic) || INTERFACES.facility.hasEvent(topic);
+  const isKnown = (topic: string) =>
+    EXECUTION_TOPICS.includes(topic) || interfacesOf(addresses).facility.hasEvent(topic);
   return events.length > 0 && events.every(isKnown);
 }
 

@@ -9,7 +9,6 @@ import {
   DeadlineFeedQuerySchema,
   DeadlineSchema,
   DeadlinesQuerySchema,
-  LATER_KINDS,
   type Deadline,
   type DeadlineFeedQuery,
 } from "../../schemas/deadlines.ts";
@@ -58,8 +57,7 @@ export function deadlineRoutes(app: Api, sources: Sources, { publicUrl }: Pick<C
       schema: {
         operationId: "listDeadlines",
         summary: "Who must act, by when, what happens otherwise, and the command; the earliest first",
-        description:
-          "Credentials are listed only with `account`, and kinds added after version 0.5.0 only with `allKinds=true` or `kind`. For the next page, pass `next` as `after`.",
+        description: "Credentials are listed only with `account`. For the next page, pass `next` as `after`.",
         tags: ["service"],
         querystring: DeadlinesQuerySchema,
         response: answers({ 200: pageOf(DeadlineSchema) }, 404),
@@ -67,12 +65,7 @@ export function deadlineRoutes(app: Api, sources: Sources, { publicUrl }: Pick<C
     },
     async (request) => {
       const { query } = request;
-      const found = await listed(query, portalOf(request), request.viewer?.address);
-      const left: readonly string[] = flagOf(query.allKinds) === true || query.kind !== undefined ? [] : LATER_KINDS;
-      return offsetPage(
-        query,
-        found.filter(({ kind }) => !left.includes(kind)),
-      );
+      return offsetPage(query, await listed(query, portalOf(request), request.viewer?.address));
     },
   );
 

@@ -50,14 +50,14 @@ export function fleetMetricsRoutes(app: Api, read: (operator: string | undefined
   );
 }
 
-/** The metrics of facilities and vaults. */
+/** The metrics of facilities. */
 export function dealMetricsRoutes(app: Api, read: () => Promise<string>): void {
   app.get(
     "/metrics/deals",
     {
       schema: {
         operationId: "getDealMetrics",
-        summary: "Metrics of facilities in trouble, lots for sale and suspended vaults, for Prometheus",
+        summary: "Metrics of facilities in trouble and of lots for sale, for Prometheus",
         tags: ["service"],
         querystring: NoQuerySchema,
         response: answers(MEASURES),

@@ -1,7 +1,6 @@
 import { getAddress } from "ethers";
 import type { FastifyRequest } from "fastify";
 import type { Hex } from "../../protocol/bytes.ts";
-import { vaultIn } from "../../protocol/currencies.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
 
 /** The token of the amounts in an item, and the decimals of the shares in it. */
@@ -29,7 +28,7 @@ interface Tokens {
 }
 
 /**
- * Finds the token of each item in an answer: the one that the item names; else that of the market, lease, facility or vault
+ * Finds the token of each item in an answer: the one that the item names; else that of the market, lease or facility
  * that the request is about; else the token that the whole system settles in. Undefined if no such token answers.
  */
 export function coinsOf(sources: CoinSources, request: FastifyRequest): (item: unknown) => Promise<Coin | undefined> {
@@ -47,8 +46,7 @@ export function coinsOf(sources: CoinSources, request: FastifyRequest): (item: u
       return { asset: (await sources.lease(BigInt(params["leaseId"]!)))?.asset };
     if (url.startsWith("/v1/facilities/:address/"))
       return { asset: (await sources.facility(getAddress(params["address"]!)))?.asset };
-    const { asset, address } = vaultIn(sources.deployment(), (request.query as { currency?: string }).currency);
-    return { asset, ...(url === "/v1/vault/requests" && { share: address }) };
+    return { asset: sources.deployment().addresses.asset };
   };
 
   const coinOf = async (tokens: Promise<Tokens> | Tokens): Promise<Coin | undefined> => {

@@ -14,7 +14,7 @@ import { openWorkbook, WORKBOOK_TYPE, type Cell } from "./workbook.ts";
 export interface TaxBooks {
   readonly sums: TaxYear;
   readonly entries: readonly Entry[];
-  /** The vault, and all classes of the deployment in the order in which they were created. */
+  /** An older deployment's vaults, and all classes of the deployment in the order in which they were created. */
   readonly shareTokens: readonly string[];
 }
 

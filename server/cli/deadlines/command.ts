@@ -1,6 +1,5 @@
 import { Command, Option } from "commander";
 
-import { allDeadlines } from "../../schemas/allDeadlines.ts";
 import { apiAt } from "../../base/apiClient.ts";
 import { replaceFile } from "../../base/disk.ts";
 import { utcText } from "../../protocol/calendar.ts";
@@ -57,7 +56,7 @@ async function run({ api: address, near, json, ics, ...filters }: Options): Prom
     return;
   }
   const asker = { portal: address, account: filters.account };
-  const deadlines = (await allDeadlines(api, query)).map((one) => checkCommand(one, asker));
+  const deadlines = (await api.list<Deadline>("v1/deadlines", "after", query)).map((one) => checkCommand(one, asker));
   if (json === true) process.stdout.write(`${jsonText({ deadlines })}\n`);
   else process.stdout.write(deadlines.map((one) => plainLines(deadlineLines(one))).join("\n") || "No deadlines.\n");
 }

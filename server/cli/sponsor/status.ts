@@ -1,6 +1,6 @@
 import { Command } from "commander";
 
-import { allDeadlines } from "../../schemas/allDeadlines.ts";
+import type { Deadline } from "../../schemas/deadlines.ts";
 import { formatterOf } from "../../actions/operator/amounts.ts";
 import { priceFormatter } from "../../actions/operator/price.ts";
 import { debtFiguresOf } from "../../actions/sponsor/debtFigures.ts";
@@ -46,7 +46,7 @@ async function status(flags: Flags): Promise<void> {
   const path = `v1/facilities/${address}`;
   const servicing = await api.request<Servicing>("GET", `${path}/servicing`);
   const { wait } = await api.request<NextPayment>("GET", `${path}/next-payment`);
-  const deadlines = (await allDeadlines(api, { facility: address })).map((one) =>
+  const deadlines = (await api.list<Deadline>("v1/deadlines", "after", { facility: address })).map((one) =>
     checkCommand(one, { portal: flags.api }),
   );
   const { items: months } = await api.request<{ items: ReportListItem[] }>("GET", `${path}/reports`);

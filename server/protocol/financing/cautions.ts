@@ -2,7 +2,15 @@ import { formerLeaseWords, type FormerLease } from "./formerLeases.ts";
 
 // The protections that a facility lacks. The API, the portal and the commands all warn with these sentences.
 
-export const CAUTIONS = ["OlderContracts", "NothingListed", "NoReserve", "NoLtvCovenant", "NoBonds"] as const;
+export const CAUTIONS = [
+  "OlderContracts",
+  "NothingListed",
+  "NoReserve",
+  "NoLtvCovenant",
+  "NoBonds",
+  "NoWorkout",
+  "NoOwner",
+] as const;
 
 export type Caution = (typeof CAUTIONS)[number];
 
@@ -15,6 +23,8 @@ export interface Protections {
   readonly hasLtvCovenant: boolean;
   /** A draw needs the lot's bond. */
   readonly needsBonds: boolean;
+  readonly hasWorkout: boolean;
+  readonly hasOwner: boolean;
 }
 
 export function cautionsOf({
@@ -23,6 +33,8 @@ export function cautionsOf({
   hasReserve,
   hasLtvCovenant,
   needsBonds,
+  hasWorkout,
+  hasOwner,
 }: Protections): Caution[] {
   const applies: Record<Caution, boolean> = {
     OlderContracts: isOlder,
@@ -31,28 +43,19 @@ export function cautionsOf({
     NoReserve: !hasReserve,
     NoLtvCovenant: !hasLtvCovenant,
     NoBonds: !isOlder && !needsBonds,
+    NoWorkout: !isOlder && !hasWorkout,
+    NoOwner: !hasOwner,
   };
   return CAUTIONS.filter((caution) => applies[caution]);
 }
 
-/** What a facility lacks of version 0.4.0. The API lists these apart, because its clients rely on the codes above. */
-export const RULE_CAUTIONS = ["NoWorkout", "NoOwner"] as const;
-
-export type RuleCaution = (typeof RULE_CAUTIONS)[number];
-
-export function ruleCautionsOf(facts: Readonly<Record<"isOlder" | "hasWorkout" | "hasOwner", boolean>>): RuleCaution[] {
-  // Contracts from before 0.3.0 have a graver caution of their own.
-  const applies = { NoWorkout: !facts.isOlder && !facts.hasWorkout, NoOwner: !facts.hasOwner };
-  return RULE_CAUTIONS.filter((caution) => applies[caution]);
-}
-
 interface StrayLeases {
-  readonly plantedLeaseIds?: readonly string[];
-  readonly formerLeases?: readonly FormerLease[];
+  readonly plantedLeaseIds: readonly string[];
+  readonly formerLeases: readonly FormerLease[];
 }
 
-/** The cautions for planted and former leases, in the form of the others. An older API lacks both fields. */
-export function plantingCautions({ plantedLeaseIds = [], formerLeases = [] }: StrayLeases) {
+/** The cautions for planted and former leases, in the form of the others. */
+export function plantingCautions({ plantedLeaseIds, formerLeases }: StrayLeases) {
   const planted =
     plantedLeaseIds.length === 0 ? [] : [{ code: "PlantedLease", words: CAUTION_WORDS.PlantedLease } as const];
   return [...planted, ...formerLeaseWords(formerLeases)].map((one) => ({ ...one, text: one.words.en }));
@@ -61,11 +64,11 @@ export function plantingCautions({ plantedLeaseIds = [], formerLeases = [] }: St
 /** The states in which a payoff is still to come or possible. */
 export const CALLABLE_STATES: readonly string[] = ["Raising", "Funding", "Performing", "CashTrap", "EarlyAmortisation"];
 
-type Callable = { readonly state: string } & Partial<
-  Readonly<Record<"ownership" | "callableAt" | "paidOffAt" | "unwoundAt", string | null>>
+type Callable = { readonly state: string } & Readonly<
+  Record<"ownership" | "callableAt" | "paidOffAt" | "unwoundAt", string | null>
 >;
 
-/** Whether the sponsor can still buy the equity out. The API of an older version lacks some of these fields. */
+/** Whether the sponsor can still buy the equity out. */
 export function isCallablePurchase({ state, ownership, callableAt, paidOffAt, unwoundAt }: Callable): boolean {
   return ownership === "purchase" && Boolean(callableAt) && !paidOffAt && !unwoundAt && CALLABLE_STATES.includes(state);
 }
@@ -82,7 +85,7 @@ export function chooseCallCaution(hasTable: boolean) {
 
 /** What each caution means for a holder. */
 export const CAUTION_WORDS: Record<
-  Caution | RuleCaution | "PlantedLease" | "Callable" | "CallableAtTable",
+  Caution | "PlantedLease" | "Callable" | "CallableAtTable",
   Readonly<Record<"en" | "ja", string>>
 > = {
   PlantedLease: {

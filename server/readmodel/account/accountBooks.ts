@@ -8,7 +8,7 @@ import { loanEntriesOf } from "./loanEntries.ts";
 import { ledgersOf } from "./portfolio.ts";
 import { vaultLedgerOf, type VaultLedger } from "./vaultEntries.ts";
 
-// All that an account did, in classes, in the vault and in lending markets, and the taxable amounts of a year.
+// All that an account did, in classes, in lending markets and in an older deployment's vaults, and the taxable amounts of a year.
 
 export interface AccountBooks {
   readonly ledgers: readonly Ledger[];
@@ -47,6 +47,7 @@ const SALES: readonly Entry["kind"][] = ["Sold", "Refunded", "Seized"];
 export function taxYearOf(
   entries: readonly Entry[],
   { account, year, method }: { readonly account: string; readonly year: number; readonly method: BasisMethod },
+  hasVault: boolean,
 ): TaxYear {
   const totals = [...Map.groupBy(entries, ({ asset }) => asset)].map(([asset, own]) => {
     const counted = (product: Entry["product"], kinds?: readonly Entry["kind"][]) =>
@@ -81,7 +82,7 @@ export function taxYearOf(
       gainAssets: sum("Class", ({ gainAssets }) => gainAssets),
       lossAssets: sum("Class", ({ basisAssets }) => basisAssets, ["Loss"]),
       feeAssets: sum("Class", ({ feeAssets }) => feeAssets),
-      vaultGainAssets: sum("Vault", ({ gainAssets }) => gainAssets),
+      ...(hasVault && { vaultGainAssets: sum("Vault", ({ gainAssets }) => gainAssets) }),
       lendingInterestAssets: sum("Market", ({ incomeAssets }) => incomeAssets, ["Withdrawn"]),
       loanInterestAssets: sum("Market", ({ incomeAssets }) => -incomeAssets, ["Repaid", "Liquidated"]),
       claimedAssets: sum("Class", ({ assets }) => assets, ["Claimed"]),

@@ -10,7 +10,7 @@ import { NO_FIGURES, type Entry } from "./entries.ts";
 import type { LedgerOptions } from "./flows.ts";
 import { readLedgerEvents } from "./ledgerEvents.ts";
 
-// An account's deposits in the vault and its redemptions. Shares in the queue are the account's until it claims their
+// An account's deposits in an older deployment's vault, and its redemptions. Shares in the queue are the account's until it claims their
 // money: that is when they count as sold.
 
 const NAMES = ["Deposit", "Withdraw", "Transfer", "RedeemRequest", "CancelRedeemClaim"] as const;

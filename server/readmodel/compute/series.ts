@@ -66,7 +66,7 @@ export async function shownSeries(now: MarketNow, stored: StoredSeries): Promise
   const { seriesId, terms, floor, lot, auction } = stored;
   const status = await now.market.statusOf(seriesId);
   const [sale, dayAssets] = await Promise.all([saleOf(now, stored, status), dayFloorOf(now, stored, status)]);
-  const { supply, funds } = status;
+  const { supply, funds, doubtedAt = 0n }: Status & { readonly doubtedAt?: bigint } = status;
   return {
     seriesId,
     eventId: String(stored.eventId),
@@ -82,7 +82,7 @@ export async function shownSeries(now: MarketNow, stored: StoredSeries): Promise
     untilAt: terms.untilAt,
     endAt: String(status.endAt),
     settledUntilAt: String(status.settledUntilAt),
-    doubtedAt: status.doubtedAt === 0n ? null : String(status.doubtedAt),
+    doubtedAt: doubtedAt === 0n ? null : String(doubtedAt),
     grade: {
       modelId: terms.modelId,
       modelName: stored.modelName,
@@ -121,7 +121,6 @@ export async function shownSeries(now: MarketNow, stored: StoredSeries): Promise
             ...auction,
             gpuCount: Number(terms.forward.gpuCount),
             closesAt: terms.forward.closesAt,
-            firmHourAssets: String(status.firmHourAssets),
           },
     maintenance: stored.maintenance,
     lotRecord: stored.lotRecord,

@@ -1,6 +1,7 @@
 import { FUNDING_SEC } from "../../actions/due/fundingEnd.ts";
 import { dateAt } from "../../model/dates.ts";
 import { SCHEDULED_STATES } from "../../protocol/deal.ts";
+import { isOlderSystem } from "../../protocol/released.ts";
 import { HOUR_SEC } from "../../protocol/seconds.ts";
 import { HOLDER_WORDS } from "../../wording/holderNotes.ts";
 import { MAX_STANDSTILL_SEC } from "../facility/workout.ts";
@@ -47,7 +48,7 @@ const afterStandstill = ({ standstill }: Deal, at: number) => Math.max(at, Numbe
 const owedSeniors = ({ classes }: Deal) =>
   classes.slice(0, -1).filter(({ outstandingAssets, missedAt }) => outstandingAssets > 0n || missedAt !== undefined);
 
-const raise: Rule = ({ address, classes, raiseUntilAt, createdAt, dates }, name, { nowAt }) => {
+const raise: Rule = ({ address, classes, raiseUntilAt, createdAt, dates }, name, { nowAt, addresses }) => {
   const isOpen = nowAt <= raiseUntilAt;
   const page = `facilities/${address}`;
   if (classes.every((one) => one.outstandingAssets >= (isOpen ? one.targetAssets : one.minimumAssets))) {
@@ -88,7 +89,8 @@ const raise: Rule = ({ address, classes, raiseUntilAt, createdAt, dates }, name,
       },
     ];
   }
-  if (!isOpen) return [];
+  // An older deployment takes no subscriptions.
+  if (!isOpen || isOlderSystem(addresses)) return [];
   const short = classes.find((one) => one.outstandingAssets < one.minimumAssets);
   return [
     {

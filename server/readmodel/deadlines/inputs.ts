@@ -15,8 +15,8 @@ const FORGOTTEN_SEC = days(30);
 const FIXING_SEC = days(5);
 
 const NO_VALUE = {
-  en: "Without it these lots have no current value, so share prices, vault redemptions and the loan-to-value test stop.",
-  ja: "その後はロットの評価が更新されず、持分の価格、ボールトの償還、LTVの判定が止まります。",
+  en: "Without it these lots have no current value, so share prices and the loan-to-value test stop.",
+  ja: "その後はロットの評価が更新されず、持分の価格、LTVの判定が止まります。",
 };
 
 /** A missing input is needed by the end of the raise, when the first draw values the lots. Later it is told once. */

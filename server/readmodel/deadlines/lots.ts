@@ -1,4 +1,5 @@
 import { HOUR_SEC } from "../../protocol/seconds.ts";
+import { isOlderSystem } from "../../protocol/released.ts";
 import { blank, days, PORTAL, renewalStages, utc, type Duty } from "./duty.ts";
 import { concerning, dealsWith, type Facts } from "./facts.ts";
 import { callOf, officeDuty } from "./offices.ts";
@@ -17,8 +18,8 @@ const MARKED_DOWN = {
   ja: "失効すると検証レベルが下がり、担保評価額が減ります。",
 };
 const SUSPENDED = {
-  en: "If it lapses, the lot has less than the agreed evidence. A tranche that needs its value then has no price, so nobody can borrow on it or be liquidated, and a vault that holds it waits. The LTV covenant counts the lot with a larger haircut.",
-  ja: "失効すると、ロットの証拠は合意された検証レベルを下回ります。その評価額に依存するトランシェには価格がなくなり、借入も清算もできず、これを保有するボールトの手続きも保留されます。LTV条項では、ロットの評価額が引き下げられます。",
+  en: "If it lapses, the lot has less than the agreed evidence. A tranche that needs its value then has no price, so nobody can borrow on it or be liquidated. The LTV covenant counts the lot with a larger haircut.",
+  ja: "失効すると、ロットの証拠は合意された検証レベルを下回ります。その評価額に依存するトランシェには価格がなくなり、借入も清算もできません。LTV条項では、ロットの評価額が引き下げられます。",
 };
 
 /** Each level of evidence until its expiry, or until the end of its grace if a swap or a move has voided it. */
@@ -196,10 +197,15 @@ export function coverDuties(facts: Facts): Duty[] {
         lotId,
         dueAt,
         stages: { notice: dueAt - days(30) },
-        what: {
-          en: `Decide whether to give lot ${lotId} a new cover.`,
-          ja: `ロット${lotId}に新しい補償を付けるか判断してください。`,
-        },
+        what: isOlderSystem(facts.addresses)
+          ? {
+              en: `Prepare for the end of the cover of lot ${lotId}.`,
+              ja: `ロット${lotId}の補償の終了に備えてください。`,
+            }
+          : {
+              en: `Decide whether to give lot ${lotId} a new cover.`,
+              ja: `ロット${lotId}に新しい補償を付けるか判断してください。`,
+            },
         otherwise: {
           en: `The present one does not pay for duplicates that are proven after ${utc(dueAt)}.`,
           ja: `現在の補償は、${utc(dueAt)}より後に証明された重複には支払われません。`,

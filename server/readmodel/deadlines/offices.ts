@@ -20,7 +20,6 @@ const FUNCTIONS = {
   setConfig: ["telemetry", INTERFACES.telemetry.getFunction("setConfig")],
   resolve: ["telemetry", INTERFACES.telemetry.getFunction("resolve")],
   attest: ["registry", INTERFACES.registry.getFunction("attest")],
-  revokeAttestation: ["registry", INTERFACES.registry.getFunction("revokeAttestation")],
   pauseBorrowing: ["markets", INTERFACES.markets.getFunction("pauseBorrowing")],
   rule: ["disputes", INTERFACES.disputes.getFunction("rule")],
   judgeLoss: ["bonds", INTERFACES.bonds.getFunction("judgeLoss")],

@@ -23,7 +23,7 @@ export interface AppraisedRow {
   hash: Hex;
   time: bigint;
   transactionHash: Hex;
-  appraisal: EventArgs<"valuation", "Appraised">["appraisal"];
+  appraisal: EventArgs<"valuation", "Appraised">["appraisal"] & { readonly heldUntilAt?: string };
 }
 
 /**
@@ -74,8 +74,8 @@ export function openPastPrices({ db, view, contractsAfter }: PastPriceOptions) {
 
   const ask = async (address: string, tokens: readonly string[], block: Pick<BlockRow, "hash">): Promise<Prices> => {
     const { valuation, classToken } = contractsAfter(block);
-    const [{ exitAssets, entryAssets, computedAt, maxAgeSec, heldUntilAt }, ...classes] = await Promise.all([
-      valuation.facilityValue(address),
+    const [{ exitAssets, entryAssets, computedAt, maxAgeSec, heldUntilAt = 0n }, ...classes] = await Promise.all([
+      valuation.facilityValue(address) as Promise<Omit<Prices, "classes">>,
       ...tokens.map(async (token, classIndex) => {
         const [worth, shares] = await Promise.all([
           valuation.classValue(address, classIndex),
@@ -209,12 +209,13 @@ function pick({ exitAssets, entryAssets }: Worth): Worth {
 
 function appraisalOf(row: AppraisedRow, tokens: readonly string[], prices: Prices | undefined): Appraisal {
   const { appraisal } = row;
+  const { heldUntilAt = "0" } = appraisal;
   return {
     blockNumber: String(row.number),
     at: String(row.time),
     transactionHash: row.transactionHash,
     computedAt: appraisal.computedAt,
-    heldUntilAt: appraisal.heldUntilAt === "0" ? null : appraisal.heldUntilAt,
+    heldUntilAt: heldUntilAt === "0" ? null : heldUntilAt,
     lotExitAssets: appraisal.exitAssets,
     lotEntryAssets: appraisal.entryAssets,
     hardwareAssets: appraisal.hardwareAssets,

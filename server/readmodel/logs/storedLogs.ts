@@ -3,12 +3,14 @@ import { getAddress, toQuantity, type EventFragment, type Interface } from "ethe
 import type { EventRow } from "../../chain/events.ts";
 import type { RpcLog } from "../../chain/logs.ts";
 import type { Hex } from "../../protocol/bytes.ts";
-import { INTERFACES, type ContractName } from "../../protocol/contracts.ts";
 import { forEachYielding } from "../../protocol/systemEvents.ts";
 import type { Db } from "../../store/db.ts";
 import { tooLarge, type Search } from "./search.ts";
 
 // Searches the stored events as eth_getLogs searches a node, and turns them back into logs.
+
+/** A contract's ABI, as its deployment's generation has it. */
+type Abi = Pick<Interface, "encodeEventLog" | "forEachEvent">;
 
 export interface FoundEvent extends Pick<EventRow, "block" | "logIndex" | "txHash" | "address" | "name" | "args"> {
   readonly txIndex: number | null;
@@ -22,9 +24,9 @@ const SCANNED = { count: 50_000, bytes: 32 << 20, size: "pg_column_size(e.args)"
 const RETURNED = { count: 10_000, bytes: 4 << 20, size: "octet_length(e.args::text)" };
 
 /** The events that a search matches, in the chain's order. */
-export async function storedEvents(db: Db, contract: ContractName, search: Search): Promise<FoundEvent[]> {
+export async function storedEvents(db: Db, abi: Abi, search: Search): Promise<FoundEvent[]> {
   const { address, topics, from, to } = search;
-  const events = [...eventsOf(contract).values()].filter(
+  const events = [...eventsOf(abi).values()].filter(
     // As in Geth, a log needs a topic at each position of the filter, also where any will do.
     (event) => (topics[0]?.includes(event.topicHash) ?? true) && topics.length <= indexedOf(event).length + 1,
   );
@@ -64,9 +66,8 @@ export async function storedEvents(db: Db, contract: ContractName, search: Searc
 }
 
 /** The logs that some events were decoded from. */
-export async function logsOf(contract: ContractName, found: readonly FoundEvent[]): Promise<RpcLog[]> {
-  const abi: Pick<Interface, "encodeEventLog"> = INTERFACES[contract];
-  const events = eventsOf(contract);
+export async function logsOf(abi: Abi, found: readonly FoundEvent[]): Promise<RpcLog[]> {
+  const events = eventsOf(abi);
   const logs: RpcLog[] = [];
   await forEachYielding(found, (row) => {
     const event = events.get(row.name)!;
@@ -90,9 +91,9 @@ export async function logsOf(contract: ContractName, found: readonly FoundEvent[
   return logs;
 }
 
-function eventsOf(contract: ContractName): Map<string, EventFragment> {
+function eventsOf(abi: Abi): Map<string, EventFragment> {
   const events = new Map<string, EventFragment>();
-  INTERFACES[contract].forEachEvent((event) => events.set(event.name, event));
+  abi.forEachEvent((event) => events.set(event.name, event));
   return events;
 }
 

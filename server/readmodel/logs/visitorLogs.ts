@@ -6,6 +6,7 @@ import { blocksDownFrom, headBlock, type BlockRow } from "../../chain/events.ts"
 import { followedContracts, KEPT_COUNT } from "../../chain/follow.ts";
 import type { RpcHeader, RpcLog } from "../../chain/logs.ts";
 import { max, min } from "../../protocol/bigints.ts";
+import { interfacesOf } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import { MAX_NODE_SEARCH_COUNT } from "../../protocol/safe.ts";
 import type { LogSearch } from "../../schemas/chainReads.ts";
@@ -50,6 +51,7 @@ export async function visitorLogs(options: Options, filter: LogSearch): Promise<
     return await nodeLogs(provider, { address, topics, from: first, to: last }, await newest());
   };
   if (contract === undefined || head === undefined || from > head.number) return await fromNode(from);
+  const abi = interfacesOf(deployment.addresses)[contract];
 
   const isOnChain = async ({ number, hash }: BlockRow): Promise<boolean> => {
     if (hash === header?.hash || to < head.number - BigInt(KEPT_COUNT)) return true;
@@ -67,10 +69,10 @@ export async function visitorLogs(options: Options, filter: LogSearch): Promise<
     if (!(await isOnChain(block))) continue;
     const found = await view(async (now) => {
       if ((await blocksDownFrom(now.db, block.number, 1))[0]?.hash !== block.hash) throw behind();
-      return await storedEvents(now.db, contract, { address, topics, from, to: min(to, block.number) });
+      return await storedEvents(now.db, abi, { address, topics, from, to: min(to, block.number) });
     });
     const later = await fromNode(max(from, block.number + 1n));
-    return [...(await logsOf(contract, found)), ...later];
+    return [...(await logsOf(abi, found)), ...later];
   }
   throw behind();
 }

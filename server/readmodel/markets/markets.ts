@@ -57,10 +57,11 @@ export async function marketNow(contracts: Contracts, book: MarketBook, nowAt: b
   const { params } = book;
   const markets = await contracts.markets.getAddress();
   const model = contracts.rateModel(params.irm);
+  const adaptive = contracts.released?.rateModel(params.irm);
   const asked = { ...params, lltv: params.lltv };
   const [rate, rateAtTargetRay, price, isOlderMarket] = await Promise.all([
     answerOrNull(model.borrowRate.staticCall(asked, contractTotals(book), { from: markets })),
-    answerOrNull(model.rateAtTargetPerSecondRay(book.id)),
+    adaptive === undefined ? null : answerOrNull(adaptive.rateAtTargetPerSecondRay(book.id)),
     answerOrNull(contracts.classPrice(params.oracle).price()),
     isOlder("markets", contracts.markets),
   ]);

@@ -24,7 +24,8 @@ export interface ClassWorth {
   readonly entryAssets: bigint;
   readonly computedAt: bigint;
   readonly maxAgeSec: bigint;
-  readonly heldUntilAt: bigint;
+  /** Only older contracts have it. */
+  readonly heldUntilAt?: bigint;
 }
 
 /** A class's exit price and entry price at a block. */
@@ -51,7 +52,7 @@ export async function classPrice(
     entryWad: known && perShare(known.entryAssets),
     computedAt: known && String(known.computedAt),
     maxAgeSec: Number(worth?.maxAgeSec ?? 0n),
-    heldUntilAt: known === null || known.heldUntilAt === 0n ? null : String(known.heldUntilAt),
+    heldUntilAt: known?.heldUntilAt ? String(known.heldUntilAt) : null,
     state: known === null ? "None" : stateOf(known, time),
     feed: feeds[classIndex] ?? null,
   };

@@ -1,11 +1,8 @@
 import { AbiCoder } from "ethers";
 
 import { eventSql } from "../../chain/eventFields.ts";
-import type { BlockRow } from "../../chain/events.ts";
 import { checkApplication, dealIn, rulesOf } from "../../model/deal/application.ts";
 import { symbolOf } from "../../model/dealFile.ts";
-import { demandCallPrices } from "../../older/callPrices.ts";
-import type { Contracts } from "../../protocol/contracts.ts";
 import {
   DEAL_RULES,
   type Application,
@@ -15,6 +12,7 @@ import {
 } from "../../schemas/applications.ts";
 import { demandPlainText } from "../../wording/papers/plainText.ts";
 import { demand } from "../../protocol/refusal.ts";
+import { demandNewBusiness } from "../../protocol/released.ts";
 import { operationsBefore } from "../access/access.ts";
 import { ALL, type PageBefore } from "../pages.ts";
 import { lotAt } from "../registry/lots.ts";
@@ -42,10 +40,7 @@ const HAS_STATE = {
 };
 
 /** Sponsors' applications. The deal and its parties never change: another deal is another application. */
-export function applicationSources(
-  { store, deployment, provider }: Pick<FactsOptions, "store" | "deployment" | "provider">,
-  contractsAfter: (block: Pick<BlockRow, "hash">) => Contracts,
-) {
+export function applicationSources({ store, deployment }: Pick<FactsOptions, "store" | "deployment">) {
   const view = viewsOf(store);
 
   const application = async (applicationId: bigint): Promise<Application | undefined> => {
@@ -103,11 +98,9 @@ export function applicationSources(
 
     /** Stores an application. If the same one is open already, that is returned. */
     async putApplication(sponsor: string, given: NewApplication): Promise<Application> {
-      const { time, hash } = await view(({ head }) => Promise.resolve(head));
+      demandNewBusiness(deployment);
+      const { time } = await view(({ head }) => Promise.resolve(head));
       const deal = checkApplication(given, time);
-      const readCode = (address: string) => provider.send("eth_getCode", [address, "latest"]) as Promise<string>;
-      if (deal.callPricesBps !== undefined)
-        await demandCallPrices(contractsAfter({ hash }), deal.callPricesBps, readCode);
       const content = JSON.stringify({ ...given, deal: given.deal.toWellFormed(), dealRules: DEAL_RULES });
       const applicationId = await store.transaction(async (tx) => {
         await tx.query("select pg_advisory_xact_lock(hashtextextended('applications', 0))");
@@ -141,6 +134,7 @@ export function applicationSources(
     },
 
     async nameLots(known: Application, lotIds: readonly bigint[]): Promise<Application> {
+      demandNewBusiness(deployment);
       const lotCount = dealIn(known.deal, rulesOf(known)).lots.length;
       const facts = { lotCount, remedy: "name one of the operator's live lots for each lot of the deal, in its order" };
       demand(lotIds.length === lotCount, "Application_BadLots", facts);

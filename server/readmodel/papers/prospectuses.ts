@@ -1,3 +1,5 @@
+import { demandRaised } from "../../actions/newBusiness.ts";
+import { contractsAfter } from "../../chain/contractsAt.ts";
 import type { Facility } from "../../schemas/api.ts";
 import type { PublishedProspectus, SignedProspectus } from "../../schemas/prospectus.ts";
 import type { Hex } from "../../protocol/bytes.ts";
@@ -21,8 +23,8 @@ export async function prospectusesOf({ db }: View, address: string): Promise<Omi
 }
 
 /** The prospectuses of facilities. No version is ever changed or removed, so a holder can read what it was told. */
-export function prospectusSources(options: Pick<FactsOptions, "store" | "deployment" | "takesSignature">) {
-  const { store, deployment } = options;
+export function prospectusSources(options: Pick<FactsOptions, "store" | "deployment" | "provider" | "takesSignature">) {
+  const { store, deployment, provider } = options;
   const view = viewsOf(store);
 
   const prospectuses = ({ address, sponsor }: Facility): Promise<PublishedProspectus[]> =>
@@ -48,12 +50,13 @@ export function prospectusSources(options: Pick<FactsOptions, "store" | "deploym
           feeCount,
           remedy: "a budget needs a facility that was created with a fee for operating costs",
         });
-      const { time } = await view(({ head }) => Promise.resolve(head));
+      const head = await view((now) => Promise.resolve(now.head));
+      await demandRaised({ deployment, contracts: contractsAfter(provider, deployment.addresses, head) }, address);
       await store.db.query(
         `insert into prospectuses (facility, version, digest, content, signature, received_at)
          select $1, $2::int4, $3, $4, $5, $6 where $2::int4 = 1 + (select count(*) from prospectuses where facility = $1)
          on conflict do nothing`,
-        [address, version, bytes(digest), JSON.stringify(prospectus), bytes(signature as Hex), time],
+        [address, version, bytes(digest), JSON.stringify(prospectus), bytes(signature as Hex), head.time],
       );
       const all = await prospectuses(facility);
       const kept = all.find((one) => one.digest === digest);

@@ -103,7 +103,6 @@ const AuctionSchema = Type.Object(
     isOpen: Type.Boolean({ description: "true until it is cleared" }),
     wonGpuCount: Count,
     priceAssets: Type.Union([Amount, Type.Null()], { description: "the lowest winning bid; null if none wins" }),
-    firmHourAssets: Type.String({ ...Amount, description: "the part of an hour's income that counts as contracted" }),
     bids: Type.Array(BidSchema, { description: "the book, the best bid first" }),
   },
   strict,
@@ -126,7 +125,9 @@ export const SeriesSchema = Type.Object(
     untilAt: UnixTime,
     endAt: Type.String({ ...UnixTime, description: "the window's end, or the hour from which it was ended early" }),
     settledUntilAt: UnixTime,
-    doubtedAt: orNull(UnixTime),
+    doubtedAt: Type.Union([UnixTime, Type.Null()], {
+      description: "only on contracts from before version 0.4.0: when its backing was put in doubt",
+    }),
     grade: Type.Object(
       {
         modelId: Hash,

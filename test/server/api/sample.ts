@@ -75,7 +75,7 @@ const summary: api.Summary = {
   gpuCount: "64",
   lastEpoch: "490002",
   finalEpoch: null,
-  modules: { unsafeFacilities: "open", lending: "open", vault: "open", spot: "open", auctions: "open", power: "open" },
+  modules: { unsafeFacilities: "open", lending: "open", spot: "open", auctions: "open", power: "open" },
   usedModules: [],
 };
 
@@ -100,7 +100,6 @@ export const facility: api.Facility = {
   knownIssues: [3, 5],
   isBeforeRevision: false,
   formerLeases: [{ leaseId: "8", isOwing: true }],
-  ruleCautions: [{ code: "NoOwner", text: "It has no declared owner." }],
   standstill: { untilAt: null, leftSec: 15_552_000 },
   lowDscr: { sinceAt: "1764000000", cureUntilAt: "1766592000", amortisesAt: "1766592000" },
   paidOffAt: null,

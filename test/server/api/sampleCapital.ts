@@ -1,4 +1,3 @@
-import type { Vault } from "../../../server/schemas/exchange.ts";
 import { fleetFiguresOf } from "../../../server/readmodel/operator/fleetDays.ts";
 import type { Sources } from "../../../server/readmodel/readmodel.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
@@ -7,32 +6,7 @@ import { Refusal } from "../../../server/protocol/refusal.ts";
 
 const NOBODY = `0x${"0".repeat(40)}`;
 
-const vault: Vault = {
-  address: NOBODY,
-  asset: NOBODY,
-  name: "Income",
-  symbol: "INC",
-  shareDecimalCount: 12,
-  totalShares: "0",
-  exitAssets: "0",
-  entryAssets: "0",
-  exitWad: "0",
-  entryWad: "0",
-  isUsable: true,
-  isPaused: false,
-  cashAssets: "0",
-  setAsideAssets: "0",
-  freeAssets: "0",
-  pendingShares: "0",
-  maxDiscountBps: 100,
-  maxDailyLossBps: 50,
-  openRequestId: "1",
-  fillableAt: null,
-  isSeniorOnly: true,
-  shortAssets: "0",
-};
-
-/** The sources of markets, exchange, vault, registry, access and drafts. */
+/** The sources of markets, exchange, registry, access and drafts. */
 export function sampleCapital() {
   const none = () => Promise.resolve([]);
   const unknown = () => Promise.resolve(undefined);
@@ -63,9 +37,6 @@ export function sampleCapital() {
     closeApplication: refused,
     prices: none,
     indexDays: unknown,
-    vault: () => Promise.resolve(vault),
-    vaultHoldings: none,
-    vaultRequests: none,
     sites: none,
     nodes: none,
     models: none,

@@ -438,21 +438,12 @@ export function sampleMoney(): Omit<MoneySources, "reportFacts"> {
     taxBooks: (account, year, method) =>
       Promise.resolve({
         sums: { account, year, method, totals: [] },
+        hasVault: false,
         asOfAt: 1_764_000_000n,
         balances: [],
         entries: [],
         shareTokens: [],
       }),
     closingOf: () => Promise.resolve({ loans: [], wealth: [] }),
-    vaultOutlook: () =>
-      Promise.resolve({
-        asOfAt: "1764000000",
-        earnings: [],
-        prices: [],
-        allocators: [],
-        curators: [],
-        incomeAssets: "0",
-        inflows: [],
-      }),
   };
 }
