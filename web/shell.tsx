@@ -12,6 +12,7 @@ import { Link, Route, Switch, useLocation } from "wouter";
 import { DialogPlace } from "./components/DialogPlace.tsx";
 import { Glyph } from "./components/Glyph.tsx";
 import { InEnglish } from "./components/InEnglish.tsx";
+import { OlderSystemNotice } from "./components/OlderSystemNotice.tsx";
 import { Loading } from "./components/States.tsx";
 import { PageFence } from "./components/PageFence.tsx";
 import { PageHead } from "./components/PageHead.tsx";
@@ -70,6 +71,7 @@ export function Shell() {
           <Menu brand={brand} switches={<Switches />} />
         )}
         <div className="wrap frame-alerts">
+          {!IS_MONITOR && <OlderSystemNotice />}
           <LostContact />
           {!IS_MONITOR && account !== undefined && isOnChain === false && <WrongChain />}
         </div>

@@ -109,11 +109,6 @@ export async function checkFacilityStates(stage: Stage): Promise<void> {
     expect(rows).to.match(/−100% if the raise ends at its deadline/);
     // Unpaid future interest can exceed the debt at the exit, but a holder loses no more than that debt.
     expect(rows).to.match(/of what is then owed\s+−(\S+)\s+of \1 then owed/);
-    // The vault holds this facility's senior tranche, so its page repeats the warning.
-    const earlyExit = { leaseId: "1", lotId: "1", exitAt: AT, feeAssets: "0", owedAssets: ASSETS, leaseCount: 1 };
-    await openChanged(page, stage.performing, { pool: { earlyExit } });
-    await page.goto("/vault");
-    await page.getByText(/^Rackbond One · Not all rent is committed: .* without a fee, while 5,000/).waitFor();
   } finally {
     await page.unrouteAll({ behavior: "ignoreErrors" });
     await context.close();

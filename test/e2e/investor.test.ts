@@ -10,6 +10,7 @@ import type { Facility } from "../../server/schemas/api.ts";
 import type { OrderRecord } from "../../server/schemas/exchange.ts";
 import type { Market, Position } from "../../server/schemas/markets.ts";
 import type { EquityOutcomes } from "../../server/schemas/outcomes.ts";
+import { tradeHref } from "../../web/parts/tranche/tradeHref.ts";
 import { numberOf } from "./borrowing.ts";
 import { checkFacilityStates } from "./facilityStates.ts";
 import { checkLendingStates } from "./lendingStates.ts";
@@ -18,8 +19,8 @@ import { theStage, type Newcomer, type Stage } from "./stage.ts";
 import { CONFIRM, settled, unfold, unfoldAll } from "./visiting.ts";
 
 // A newcomer comes with a fresh browser, no wallet and no key. It reads about a facility, subscribes, claims income,
-// borrows and repays, trades, goes into the vault and out again, and saves its tax file. Each step
-// goes through the preview, and what the chain has afterwards is what the preview said.
+// borrows and repays, trades, and saves its tax file. Each step goes through the preview,
+// and what the chain has afterwards is what the preview said.
 
 const SHOWN_MS = scaledMs(120_000);
 const POLL_MS = 500;
@@ -176,7 +177,7 @@ describe("investor's story", function () {
   });
 
   it("finds the price, yield and loss of the best ask, and the main risk on a phone's first screen", async () => {
-    await page.goto("/trade");
+    await page.goto(tradeHref(stage.performing, 0));
     const asks = page.getByRole("region", { name: "Asks" }).getByText(/^\d+\.\d\d%$/);
     await asks.first().waitFor();
     const best = Math.max(...(await asks.allInnerTexts()).map(parseFloat));
@@ -223,7 +224,7 @@ describe("investor's story", function () {
     await panel().getByRole("link", { name: "Place an order" }).waitFor();
     await page.goto(`/facilities/${stage.funding}?tranche=1`);
     await panel().getByText("is not traded here").waitFor();
-    await page.goto(`/trade?class=${await contracts().facility(stage.funding).classToken(1)}`);
+    await page.goto(tradeHref(stage.funding, 1));
     expect(await shown("is not traded here")).to.not.contain("Order book");
   });
 
@@ -419,7 +420,7 @@ describe("investor's story", function () {
   });
 
   it("must accept a price far from the value before it can confirm", async () => {
-    await page.goto(`/trade?class=${place().classTokens[0]!}&side=sell`);
+    await page.goto(tradeHref(stage.performing, 0, { side: "sell" }));
     await page.getByRole("button", { name: "Name your own price" }).click();
     await field("Shares").fill("40");
     await field("Price per share").fill("0.099");
@@ -452,7 +453,7 @@ describe("investor's story", function () {
   });
 
   it("offers shares; another newcomer sees both prices and the yield, and buys them", async () => {
-    const path = `/trade?class=${place().classTokens[0]!}`;
+    const path = tradeHref(stage.performing, 0);
     const before = await cash();
     await page.goto(path);
     await panel().getByText("Sell", { exact: true }).click();
@@ -483,29 +484,6 @@ describe("investor's story", function () {
       await second.context.close();
     }
     expect((await cash()) - before).to.be.within(39n * UNIT, 40n * UNIT);
-  });
-
-  it("puts money into the vault, and has it back two hours later, between two payment dates", async () => {
-    const before = await cash();
-    await page.goto("/vault");
-    await shown("What does it earn?");
-    await unfoldAll(page);
-    await shown("Demo Allocator");
-    expect(await shown("A share has gained")).to.match(
-      /\d\.\d\d%\s+a year, if all rent is paid[^]+−\d[^]+defaults today[^]+money back\?\s+(\w{3} \d+|1–2 hours)\s+for up to[^]+7 days\s+\+0\.\d\d%\s+30 days[^]+Everything[^]+\w{3} \d+, 20\d\d/,
-    );
-    await field("Amount").fill("5000");
-    expect(await act("Deposit")).to.include("Value of your shares");
-    await page.getByRole("radiogroup").getByText("Redeem", { exact: true }).click();
-    await page.getByRole("button", { name: /^Shares: use all/ }).click();
-    const [named] = /Expected to be paid in full\s+\w{3} \d+, 20\d\d/.exec(await shown("Redemption price"))!;
-    expect((await act("Request redemption")).replace(/\s+/g, " ")).to.include(named.replace(/\s+/g, " "));
-    await stage.passHours(2);
-    await stage.answer();
-    await page.goto("/vault");
-    await act("Claim");
-    expect(await contracts().vault.balanceOf(first.account)).to.equal(0n);
-    expect(before - (await cash()), "it lost only the difference of the two prices").to.be.within(-UNIT, 50n * UNIT);
   });
 
   it("sends shares with the plain form that every action has", async () => {
@@ -545,7 +523,7 @@ describe("investor's story", function () {
     const sale = rows.find((row) => row[titles!.indexOf("Activity")] === "Sold")!;
     expect(sale[titles!.indexOf("Gain")], "the demo's gift has a cost").to.be.within(-1, 1);
     expect((await saved("Statement (PDF)")).subarray(0, 5).toString()).to.equal("%PDF-");
-    expect(amounts).to.include.members([-10_000, 1_000, -5_000]);
+    expect(amounts).to.include.members([-10_000, 1_000]);
     expect((await saved("CoinTracking")).toString()).to.include("Trade,10000,RBND4,10000,tUSD");
   });
 });

@@ -43,8 +43,7 @@ describe("the guide for investors", function () {
     const following = setInterval(() => void stage.job.program.follow(), FOLLOW_MS);
     let printed = "";
     try {
-      for (const [, before, block] of GUIDE.matchAll(/^```sh follow ?(\w*)\n([^]*?)^```/gm)) {
-        if (before === "hours") await stage.passHours(2).then(() => stage.answer());
+      for (const [, block] of GUIDE.matchAll(/^```sh follow\n([^]*?)^```/gm)) {
         printed += await shell(
           block!.replace("http://127.0.0.1:3000", stage.url).replaceAll("--year 2026", `--year ${year}`),
         );
@@ -64,7 +63,7 @@ describe("the guide for investors", function () {
       ["Product", "Activity"].map((title) => row[titles!.indexOf(title)] as string).join(" "),
     );
     const inMarket = ["Market Borrowed", "Market Repaid", "Market Lent", "Market Withdrawn"];
-    expect(done).to.include.members(["Class Subscribed", "Class Sold", "Vault Bought", "Vault Sold", ...inMarket]);
+    expect(done).to.include.members(["Class Subscribed", "Class Sold", ...inMarket]);
     expect(readFileSync(join(folder, `rackbond-tax-${year}-koinly.csv`), "utf8")).to.match(
       /,10000,tUSD,10000,NULL\d+,/,
     );

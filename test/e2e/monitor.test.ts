@@ -52,11 +52,18 @@ describe("the portal of a monitor", function () {
   }
 
   it("shows the record's limits at every address, and no amount before the first hour", async () => {
-    expect(await textAt(0, "/trade"))
+    expect(await textAt(0, "/markets"))
       .to.contain("One party holds all keys")
       .and.contain("The first hour is reported after Jan 31, 2026, 21:00 UTC")
       .and.contain("Borrowing base Not certified")
       .and.not.match(/wallet|invest|demo|oracle|auditor|missing/i);
+  });
+
+  it("has no notice about new business on contracts of 0.10.0 or earlier", async () => {
+    const json = { id: "older", chainId: 31337, addresses: { vault: `0x${"1".repeat(40)}` } };
+    await page.route("**/v1/deployment", (route) => route.fulfill({ json }));
+    expect(await textAt(0)).to.not.contain("no new business");
+    await page.unroute("**/v1/deployment");
   });
 
   it("shows the amounts, and first the hosts with a GPU that is down or deducted", async () => {

@@ -250,7 +250,7 @@ describe("story of an investor with a Safe", function () {
     const { identityRoot } = await contracts().registry.lot(lotId);
     expect((await page.request.get(`/v1/files/identities/${identityRoot}`)).status()).to.equal(200);
 
-    for (const path of [`/operator/financing?lot=${lotId}`, "/staff", "/vault", "/actions?action=compute+rent"]) {
+    for (const path of [`/operator/financing?lot=${lotId}`, "/staff", "/markets", "/actions?action=compute+rent"]) {
       await page.goto(path);
       await settled(page);
     }

@@ -139,7 +139,7 @@ describe("an operator", function () {
   });
 
   it("finds its host by name, and no other node, and copies the set-up of its agent", async () => {
-    await open(`/operator/agent?lot=${lotId}`);
+    await open(`/operator/register?lot=${lotId}#agent`);
     await page.getByRole("combobox", { name: "Node" }).click();
     await page.getByRole("option", { name: `${rows[0]!.split(",")[1]!.toLowerCase()} · node` }).waitFor();
     expect(await page.getByRole("option").count()).to.equal(1);

@@ -39,8 +39,7 @@ const PAGES: readonly Shown[] = [
   { name: "multisig-none", path: fixed("/multisig") },
   { name: "not-found", path: fixed("/nowhere") },
   { name: "facility-visitor", path: ({ performing }) => `/facilities/${performing}` },
-  { name: "trade", path: fixed("/trade?form=order"), wallet: investor },
-  { name: "vault", path: fixed("/vault"), wallet: ({ job }) => job.world.cast.saver },
+  { name: "trade", path: ({ performing }) => `/facilities/${performing}?tranche=0&form=order#buy`, wallet: investor },
   { name: "markets", path: fixed("/markets") },
   {
     name: "market",
@@ -57,7 +56,7 @@ const PAGES: readonly Shown[] = [
   { name: "operator-compute", path: fixed("/operator/compute"), wallet: operator },
   { name: "operator", path: fixed("/operator"), wallet: operator },
   { name: "operator-register", path: fixed("/operator/register"), wallet: operator },
-  { name: "operator-agent", path: fixed("/operator/agent?lot=1"), wallet: operator },
+  { name: "operator-agent", path: fixed("/operator/register?lot=1#agent"), wallet: operator },
   { name: "operator-financing", path: fixed("/operator/financing"), wallet: operator },
   { name: "staff", path: fixed("/staff") },
   { name: "lessee", path: fixed("/lessee") },

@@ -33,8 +33,8 @@ describe("the portfolio", function () {
       portfolio: () => ({ loans: [{ ...real.loans[0], ...fields }], wealth: [{ ...real.wealth[0], ...wealth }] }),
     });
   const arrears = () => ({ totalAssets: "5000000000", sinceAt: real.asOfAt, parts: [] });
-  const changeFacility = (fields: object, on = page) =>
-    changeAnswers(on, {
+  const changeFacility = (fields: object) =>
+    changeAnswers(page, {
       facilities: ({ items }) => ({
         items: items.map((one) => (one.address === stage.performing ? { ...one, ...fields } : one)),
       }),
@@ -149,18 +149,6 @@ describe("the portfolio", function () {
     expect(await open())
       .to.contain("There is no schedule")
       .and.not.contain("may not come");
-  });
-
-  it("warns an account that has only vault shares of a default inside the vault", async () => {
-    const visitor = await stage.visit("/portfolio", { wallet: stage.job.world.cast.saver });
-    await connect(visitor);
-    await changeFacility({ state: "Enforcement", arrears: arrears() }, visitor.page);
-    await visitor.page.reload();
-    const task = visitor.page.locator(".task", { hasText: "Rackbond One: Enforcement" });
-    expect(await task.innerText()).to.contain("The vault holds its shares");
-    expect(await visitor.page.locator(".owned").innerText()).to.not.contain("Rackbond One");
-    await visitor.page.unrouteAll({ behavior: "ignoreErrors" });
-    await visitor.context.close();
   });
 
   it("keeps yen apart from dollars", async () => {

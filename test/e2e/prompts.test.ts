@@ -90,7 +90,7 @@ describe("the wallet's prompts", function () {
     await look("running");
     await page.keyboard.press("Escape");
     await page.mouse.click(5, 5);
-    await page.evaluate("history.pushState(null, '', '/vault')");
+    await page.evaluate("history.pushState(null, '', '/markets')");
     release();
     await says(/^You invested (99|100)\.\d\d/);
     expect(transactions()).to.have.length(2);

@@ -43,7 +43,7 @@ describe("a sealed lot", function () {
 
   before(async () => {
     stage = await theStage();
-    visitor = await stage.visit(`/operator/agent?lot=${LOT}`, { wallet: stage.job.world.cast.operator });
+    visitor = await stage.visit(`/operator/register?lot=${LOT}#agent`, { wallet: stage.job.world.cast.operator });
     page = visitor.page;
     visitor.context.on("request", (request) => requests.push(request));
     await connect(visitor);

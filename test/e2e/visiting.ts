@@ -49,7 +49,7 @@ export async function byMenu(page: Page, href: string): Promise<number> {
     const below = /^\/(audit\/(reserves|access)|operator\/(compute|power))$/.test(href)
       ? href
       : `/${href.split("/")[1]!}`;
-    const first = /^\/(portfolio|vault|markets)$/.test(href) ? "/" : below.replace(/^\/audit$/, "/audit/waterfall");
+    const first = /^\/(portfolio|markets)$/.test(href) ? "/" : below.replace(/^\/audit$/, "/audit/waterfall");
     if (!(await link(first).isVisible())) await click(more);
     if (first !== href) await click(link(first));
   }

@@ -48,7 +48,7 @@ describe("the portal with others' wallets and browsers", function () {
       page.setDefaultTimeout(SHOWN_MS);
       const setting = { rpcUrl: stage.job.chainUrl, origin: stage.url, privateKey };
       wallet = await injectMetaMask(page, { ...setting, delegate });
-      await page.goto("/vault");
+      await page.goto("/deadlines");
       await connect(visitor);
       expect(wallet.prompts.splice(0)).to.deep.equal(["addChain", "personal_sign"]);
       await stage.job.demo!.admit(address, role);

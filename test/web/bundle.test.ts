@@ -63,6 +63,13 @@ describe("the portal's bundle", () => {
     expect(sizes.reduce((sum, size) => sum + size, 0)).to.be.within(50_000, FIRST_PAGE_CAP_BYTES);
   });
 
+  it("leaves the ABI of the released contracts out of the first page", () => {
+    const first = [...filesOf(["index.html", HOME, ...(manifest[HOME]!.dynamicImports ?? [])])];
+    const released = "Vault_ExitTooLow";
+    expect(readFileSync(join(ROOT, "server/protocol/releasedAbi.json"), "utf8")).to.include(released);
+    expect(first.filter((file) => readFileSync(join(outDir, file), "utf8").includes(released))).to.deep.equal([]);
+  });
+
   it("carries the font's licence", () => {
     expect(readFileSync(join(outDir, "geist-license.txt"), "utf8")).to.include("SIL OPEN FONT LICENSE");
   });

@@ -11,7 +11,7 @@ import { describeRecord, listRows, placeGpus, summarise } from "../../server/rea
 import { addUp, nameGpu } from "../server/record/lives.ts";
 import { buildPortal, readText, type Drawing, type KeptAnswers } from "./rendering.ts";
 
-// The figures that the Portfolio, the Vault, a table of call prices and a service record compute while they are drawn.
+// The figures that the Portfolio, a table of call prices and a service record compute while they are drawn.
 // Their looks are left to test/e2e.
 
 const PARTS = `
@@ -28,22 +28,10 @@ import { Answers } from "/web/pages/portfolio/Answers.tsx";
 import { Attention } from "/web/pages/portfolio/Attention.tsx";
 import { PositionsTable } from "/web/pages/portfolio/PositionsTable.tsx";
 import { useComing } from "/web/pages/portfolio/useComing.ts";
-import { HoldingsSection } from "/web/pages/vault/HoldingsSection.tsx";
-import { OwnCard } from "/web/pages/vault/OwnCard.tsx";
-import { PriceSection } from "/web/pages/vault/PriceSection.tsx";
-import { VaultAnswers } from "/web/pages/vault/VaultAnswers.tsx";
-import { useVaultFormatter } from "/web/pages/vault/vaultFormatter.tsx";
-import { WaitsSection } from "/web/pages/vault/WaitsSection.tsx";
-const inVault = (part) => (props) => h(part, { ...props, formatter: useVaultFormatter(props.vault) });
 const parts = {
   answers: (props) => h(Answers, { ...props, coming: useComing(props.books) }),
   attention: Attention,
   positions: PositionsTable,
-  holdings: inVault((props) => h(HoldingsSection, { ...props, holdings: { data: props.holdings } })),
-  own: inVault(OwnCard),
-  price: inVault(PriceSection),
-  vault: inVault(VaultAnswers),
-  waits: inVault(WaitsSection),
   lend: (props) => h(LendPart, { ...props, formatter: useMarketFormatter("usd", "A") }),
   callPrices: CallPricesPart,
   record: RecordAnswers,
@@ -153,12 +141,28 @@ describe("the figures that a page draws", function () {
       [["api", "/v1/facilities/f/calendar", 0], ((changes["dayCounts"] ?? [30, 365, 366]) as number[]).map(pay)],
       [["api", "/v1/facilities/f/outcomes", 0], [{ ...pay(60), interestAssets: 0n, principalAssets: 0n }]],
       [["scenario", "prospect", "t"], { yieldBps: 1_000, ...losing(2_000, 9_900n), ...changes["prospect"] }],
-      [["scenario", "prospect", "usd", undefined], { yieldBps: 800, ...losing(1_000) }],
       [["api", "/v1/deployment"], { data: {} }],
-      [["api", "vault's holdings", undefined], [{ facility: "f", shares: "0", ...changes["vaultHolding"] }]],
       [["scenario", "prospect", "m"], { yieldBps: 400, ...losing(0) }],
     ];
     return { props: { books, of, claimsApart: changes["apart"] !== undefined }, answers };
+  }
+  /** The same, but the vault's 100 are lent in a second market, whose yield and loss are known. */
+  function describeLender(changes: Changes) {
+    const { props, answers } = describePortfolio({
+      ...changes,
+      wealth: { vaultAssets: "0", lentAssets: usd(150), ...changes["wealth"] },
+    });
+    const { portfolio } = props.books;
+    const lent = {
+      ...portfolio.loans[0]!,
+      marketId: "n",
+      supplyAssets: usd(100),
+      borrowAssets: "0",
+      collateralShares: "0",
+    };
+    const books = { ...props.books, portfolio: { ...portfolio, vault: null, loans: [lent, ...portfolio.loans] } };
+    const prospect = [["scenario", "prospect", "n"], { yieldBps: 800, ...losing(1_000) }] as const;
+    return { props: { ...props, books }, answers: [...answers, prospect] };
   }
   const NO_DEBT = { loan: { borrowAssets: "0" } };
   const ON_HARDWARE = {
@@ -249,12 +253,12 @@ describe("the figures that a page draws", function () {
   });
 
   describe("in the portfolio's table", () => {
-    const check = casesOf("positions", describePortfolio);
+    const [check, checkOlder] = [casesOf("positions", describeLender), casesOf("positions", describePortfolio)];
     check(
       "have a row for each holding and debt",
       {},
-      "| 1,000 shares (A), 600 pledged | 1,000.00 | 990.00 | 0.9900 a share | 10.00% | −20.0% | −198 | Income vault",
-      "| 80 shares (V), 10 in the queue | 96.00 | 100.00 | 1.2500 a share | 8.00% | −10.0% | −10.00 | Deposit or",
+      "| 1,000 shares (A), 600 pledged | 1,000.00 | 990.00 | 0.9900 a share | 10.00% | −20.0% | −198 | Money lent",
+      "| 100.00 | 8.00% | −10.0% | −10.00 | Withdraw |",
       "| 50.00 | 4.00% | 0.0% | Withdraw | Ready to claim | 10.00 | Your loan | Against",
       "Loan to value 33.4%, limit 50% | −200.00 | costs 7.00% |",
     );
@@ -267,7 +271,7 @@ describe("the figures that a page draws", function () {
     check(
       "have a senior tranche's unpaid debt as its loss, also below par",
       { position: { valueAssets: usd(600) } },
-      "| −20.0% | −198 | of 990.00 at stake | Income vault",
+      "| −20.0% | −198 | of 990.00 at stake | Money lent",
       "less debt, which is 550.00 | 950.00 | 10.18% | −22.1% | −208 | of 940.00 at stake |",
     );
     check("keep that loss if the shares have no value", { position: { valueAssets: "0" } }, "| −20.0% | −198 |");
@@ -294,18 +298,26 @@ describe("the figures that a page draws", function () {
       { prospect: { yieldBps: null, lossBps: null, findLoss: () => null } },
       "| 950.00 | not known | not known |",
     );
+    checkOlder(
+      "count a holding in an older vault, and say how to take it out",
+      {},
+      "| Income vault | 80 shares (V), 10 in the queue | Take this money out with the command “rackbond exit”",
+      "| 96.00 | 100.00 | 1.2500 a share |",
+      "less debt, which is 940.00 | 950.00 |",
+      "| Net value, with cash | 957.00 |",
+    );
     const gifted = { unknownCostShares: "1" };
-    check(
+    checkOlder(
       "show no cost that is unknown, and no price that is outdated",
       { position: { ...gifted, valueState: "Stale", frozenShares: usd(5) }, vault: gifted },
       ", 5 frozen | not known | 990.00 | out of date |",
-      "in the queue | not known | 100.00 |",
+      "exit.html). | not known | 100.00 |",
     );
-    check(
+    checkOlder(
       "show each holding's money, with that of pledged shares",
       { apart: {}, loan: { incomeAssets: usd(4) }, vault: { claimableAssets: usd(3) } },
       "600 pledged, 14.00 to claim |",
-      "in the queue, 3.00 to claim |",
+      "in the queue, 3.00 to claim",
     );
   });
 
@@ -313,6 +325,12 @@ describe("the figures that a page draws", function () {
     const check = casesOf("attention", describePortfolio);
     const REPAY = "Repay with the payments";
     check("name the money that is ready", {}, "| 10.00 is ready to claim | Payments of One. | Claim all |");
+    check(
+      "leave out the money that waits in an older vault",
+      { vault: { claimableAssets: usd(3) } },
+      "| 7.00 is ready to claim |",
+    );
+    check("have no claim if all of it waits there", { vault: { claimableAssets: usd(10) } }, "!Claim all");
     check(
       "offer to repay a calm loan with it",
       { loan: { incomeAssets: usd(4) } },
@@ -338,18 +356,7 @@ describe("the figures that a page draws", function () {
       "Repay the loan",
       "!loan to value",
     );
-    check(
-      "name the arrears",
-      IN_ARREARS,
-      "One: In arrears",
-      "behind by 80.00 in all, since Dec 27, 2026",
-      "!The vault holds",
-    );
-    check(
-      "say if the account's vault has that tranche",
-      { ...IN_ARREARS, vaultHolding: { shares: "1" } },
-      "The vault holds its shares",
-    );
+    check("name the arrears", IN_ARREARS, "One: In arrears", "behind by 80.00 in all, since Dec 27, 2026");
     check(
       "name frozen shares and the day of an old price",
       { position: { frozenShares: usd(5), valueState: "Stale", valueComputedAt: inDays(-9) } },
@@ -357,233 +364,6 @@ describe("the figures that a page draws", function () {
       "out of date | The value below is that of Dec 23, 2026",
     );
   });
-
-  // A share is worth 1. The vault has 1,000 in cash, and a loan of 21,000 at 10 % that pays 12,100 in each of two years.
-  function describeVault(changes: Changes) {
-    const toShares = (dollars: number) => BigInt(dollars) * 10n ** 12n;
-    const sizes = {
-      totalShares: String(toShares(22_000)),
-      exitAssets: usd(22_000),
-      cashAssets: usd(600),
-      pendingShares: "0",
-    };
-    const vault = {
-      ...sizes,
-      symbol: "V",
-      shareDecimalCount: 12,
-      exitWad: wad(100),
-      isUsable: true,
-      fillableAt: null,
-      ...changes["vault"],
-    };
-    const inflows = [1, 2].map((year) => ({ dueAt: String(NOW + year * YEAR_SEC), assets: usd(12_100) }));
-    const past = { prices: [{ at: inDays(-90), exitWad: wad(80) }], earnings: [] };
-    const outlook = { asOfAt: String(NOW), incomeAssets: usd(400), inflows, ...past, ...changes["outlook"] };
-    const worth = {
-      exitAssets: usd(21_000),
-      entryAssets: usd(21_500),
-      incomeAssets: usd(400),
-      facilityCapAssets: usd(50_000),
-    };
-    const holding = {
-      ...worth,
-      facility: "f",
-      classToken: "t",
-      symbol: "A",
-      shares: usd(21_000),
-      computedAt: "0",
-      isUsable: true,
-    };
-    const tranches = [
-      { classToken: "other", yieldBps: 1, lossBps: 1 },
-      { classToken: "t", yieldBps: 1_000, lossBps: 2_100, maturityAt: null },
-    ];
-    const prospects = {
-      yieldBps: 950,
-      investedYieldBps: 1_000,
-      ...losing(2_000),
-      downturnBps: 4_000,
-      tranches,
-      ...changes["prospects"],
-    };
-    const shares = {
-      shares: toShares(2_000),
-      worthAssets: 2_000_000_000n,
-      claimableShares: 0n,
-      requests: [],
-      laterShares: 0n,
-    };
-    const own = changes["own"] === null ? undefined : { ...shares, ...changes["own"] };
-    return { props: { vault, outlook, prospects, own, holdings: [{ ...holding, ...changes["holding"] }] } };
-  }
-  const waiting = (dollars: number) => ({
-    vault: { pendingShares: `${dollars}${"0".repeat(12)}`, fillableAt: String(NOW) },
-  });
-  const REQUEST = { requestId: 1n, pendingShares: 500n * 10n ** 12n, claimableShares: 0n, cancelledShares: 0n };
-
-  describe("in the vault's answers", () => {
-    const check = casesOf("vault", describeVault);
-    check(
-      "have the yield and the loss of the visitor's shares",
-      {},
-      "| 9.50% a year",
-      "| Invested at 10.00% | 21,000 | Cash | 1,000 | A year on your 2,000 | +190 |",
-      "| −20.0% of its claims and cash | If the largest lessee defaults today. It is −40.0% if all default",
-      "| Not lost | 1,600 | You lose | 400 | Behind your shares, worth 2,000 | 2,000 |",
-    );
-    check(
-      "take a thousand tokens for a visitor without shares",
-      { own: { worthAssets: 0n } },
-      "| A year on 1,000 | +95.00 |",
-      "| You lose | 200 | Behind shares worth 1,000 | 1,000 |",
-    );
-    const whole = { stakeAssets: 27_500n * 10n ** 6n, lostAssets: 5_500n * 10n ** 6n };
-    check(
-      "have the loss on the vault's claims, which can be above its value",
-      { prospects: { findLoss: ({ assets }: Held) => divideLoss(whole, assets!, 22_000n * 10n ** 6n) } },
-      "| Not lost | 2,000 | You lose | 500 | Behind your shares, worth 2,000 | 2,500 |",
-    );
-    check(
-      "do not let no loss read as no risk",
-      { prospects: { downturnBps: 0, yieldBps: -100 } },
-      "can still lose all",
-      "your 2,000 | −20 |",
-    );
-    check(
-      "are unknown without a valid value",
-      { prospects: { yieldBps: null, lossBps: null }, vault: { isUsable: false } },
-      "What does it earn? | Not known | A tranche",
-      "What can I lose? | Not known | A tranche",
-      "money back? | Not known | A tranche has no valid value now.",
-    );
-    check(
-      "promise only the cash that earlier requests leave",
-      waiting(305),
-      "| 1–2 hours for up to about 690 | The vault has free cash for that. A larger",
-      "| For earlier requests | 305 | Left for new requests | 695 | Its cash today | 1,000 |",
-    );
-    check(
-      "name the payment that a request needs behind a long queue",
-      waiting(5_950),
-      "| Jan 1, 2028 for up to about 6,000 | The vault has no free cash",
-      "with interest | 5,445 | Left for new requests | 6,655 | The vault gets on Jan 1, 2028 | 12,100 |",
-    );
-    check(
-      "do not say soon during a suspension",
-      { vault: { suspendedUntilAt: inDays(3) } },
-      "| Jan 4 for up to about 1,000 |",
-      "cannot pay requests sooner",
-    );
-  });
-
-  describe("in the vault's waits", () => {
-    const check = casesOf("waits", describeVault);
-    check(
-      "have two round amounts, the visitor's shares and everything, the smallest first",
-      {},
-      "| 1,000 | 5% of the vault | Jan 1, 2027 | 1–2 hours | 2,000 | all your shares | Jan 1, 2028 | 12 months | 5,000 | 23% of the vault |",
-      "| Everything | if all holders leave | Dec 31, 2028 | 24 months |",
-    );
-    check(
-      "leave out shares that wait already",
-      { ...waiting(17_000), own: { requests: [REQUEST], worthAssets: 2_500_000_000n } },
-      "| 2,000 | your other shares | Dec 31, 2028 |",
-      "!5,000",
-    );
-    const suspended = (hourCount: number) => ({ vault: { suspendedUntilAt: inDays(hourCount / 24) } });
-    check("round a wait down to the nearest day", suspended(54), "| Jan 3, 2027 | 2 days |");
-    check("round one up to it", suspended(66), "| Jan 4, 2027 | 3 days |");
-    check("call a short wait a day", suspended(3), "| Jan 1, 2027 | 1 day |");
-    check(
-      "say why a wait is unknown",
-      { vault: { isUsable: false } },
-      "leave | — | Not known | A tranche has no valid value",
-    );
-    casesOf("own", describeVault)(
-      "do not put a visitor's request behind later ones",
-      {
-        ...waiting(13_000),
-        own: {
-          requests: [REQUEST],
-          laterShares: 12_500n * 10n ** 12n,
-          claimableShares: 1n,
-          claimableAssets: 9_000_000n,
-        },
-      },
-      "| 500.00V | Expected to be paid in full | Jan 1, 2027 | 1–2 hours | Ready to claim | 9.00 | Claim |",
-      "| Cancel |",
-    );
-  });
-
-  describe("in the vault's holdings and prices", () => {
-    const [check, checkPrice] = [casesOf("holdings", describeVault), casesOf("price", describeVault)];
-    check(
-      "have each tranche's own figures, and count payments to collect as cash",
-      {},
-      "spreads no risk",
-      "| 95.5% | 21,000.00 | 21,500.00 before discounts | 50,000.00 | 10.00% | −21.0% |",
-      "| 4.5% | 1,000.00 | 400.00 to collect |",
-    );
-    check(
-      "mark what is not known",
-      { holding: { isUsable: false, classToken: "new" } },
-      "| not valid now | 50,000.00 | not known | not known |",
-    );
-    const earned = { gainBps: 120, fromAt: inDays(-30), fromWad: wad(99) };
-    checkPrice(
-      "have the gains as they were",
-      {
-        outlook: {
-          earnings: [
-            { dayCount: 30, earned },
-            { dayCount: 90, earned: null },
-          ],
-        },
-      },
-      "A share has gained 25.00% since Oct 3, 2026",
-      "| 30 days | +1.20% | 90 days | not known |",
-    );
-    checkPrice("call a loss one", { vault: { exitWad: wad(60) } }, "A share has lost 25.00%");
-    checkPrice(
-      "have no gain by a price that is not valid",
-      { vault: { isUsable: false } },
-      "The share price over time",
-      "!Today",
-      "No price for Jan 1, 2027: a tranche in the vault had no valid appraisal.",
-    );
-    const days = "NoValue NoValue - Empty NotRecorded - NotRecorded - NotRecorded - NotRecorded - NotRecorded".split(
-      " ",
-    );
-    const prices = ["-", ...days].map((gap, place) => ({
-      at: inDays(place - days.length - (gap === "-" ? 0 : 0.5)),
-      ...(gap === "-" ? { exitWad: wad(99) } : { exitWad: null, gap }),
-    }));
-    checkPrice(
-      "say why days have no price, but not of today if it has one now",
-      { outlook: { prices } },
-      "No price for Dec 20, 2026 to Dec 21, 2026: a tranche in the vault had no valid appraisal.",
-      "No price for Dec 23, 2026: the vault had no shares.",
-      "No price for Dec 26, 2026; Dec 28, 2026; Dec 30, 2026, and 1 earlier gap: this portal recorded none",
-    );
-    checkPrice("name no gap if there is none", {}, "!No price for");
-    it("say it in Japanese too", () => {
-      const page = portal.html(portal.make("price", describeVault({ outlook: { prices } }).props), "ja");
-      expect(readText(page)).to.match(/20日?〜\S+21日?は、保有トランシェに有効な評価額がなかった/);
-    });
-  });
-
-  // Four GPUs on two hosts. The record has the first ten hours of 1970.
-  function describeService(changes: Changes) {
-    const lives = (changes["lives"] ?? ["wwwdddddww", "wwwwwwwdww", "wwwwwwwwwh", "wwwwwwwwww"]) as string[];
-    const { gpus, gaps, growth } = addUp(lives);
-    const placed = placeGpus(gpus, []);
-    const summary = summarise(placed, { ...emptyMeter(4n), ...growth, availableGpuSec: 3_600n }, 1);
-    const unknown = gaps.map((gap) => ({ ...gap, month: "1970-01", isPending: false }));
-    const record = { ...describeRecord(1n, { fromEpoch: 0, toEpoch: 9 }, unknown, summary), ...changes["record"] };
-    const gpu = { ...listRows(placed[0]!, gaps, [])[0], ...changes["gpu"] };
-    const period = { fromAt: 3 * DAY_SEC, untilAt: 13 * DAY_SEC };
-    return { props: { record, gpu, period, lot: { commissionedAt: "0" }, otherLots: changes["otherLots"] } };
-  }
 
   describe("in red", () => {
     const listRed = (name: string, { props, answers }: { props: object; answers?: KeptAnswers }) =>
@@ -609,17 +389,10 @@ describe("the figures that a page draws", function () {
       expect(findFirstRed({ ...prices, lostAssets: 0n })).to.equal("up to");
     });
 
-    it("have no loss of zero in the portfolio or the vault", () => {
-      expect(listRed("positions", describePortfolio({}))).to.deep.equal(["−20.0%", "−10.0%", "−22.1%"]);
+    it("have no loss of zero in the portfolio", () => {
+      expect(listRed("positions", describeLender({}))).to.deep.equal(["−20.0%", "−10.0%", "−22.1%"]);
       const onlyLent = { portfolio: { positions: [], vault: null }, ...NO_DEBT };
       expect(listRed("positions", describePortfolio(onlyLent))).to.deep.equal([]);
-      const safe = describeVault({
-        prospects: { lossBps: 0, tranches: [{ classToken: "t", yieldBps: 1, lossBps: 0 }] },
-      });
-      for (const name of ["vault", "holdings"]) {
-        expect(listRed(name, describeVault({})), name).to.have.length(1);
-        expect(listRed(name, safe), name).to.deep.equal([]);
-      }
     });
   });
 

@@ -26,28 +26,28 @@ const grant = (spender: string, units: bigint, earlierUnits: bigint) => {
 describe("portal: the allowance that a stopped action leaves", () => {
   casesOf({ "asset.symbol": "USD", "asset.decimals": 6n, "asset.allowance": 3n }, async ({ context }) => {
     const steps = (["approve", "transfer"] as const).map((name) => {
-      const data = INTERFACES.classToken.encodeFunctionData(name as "approve", [at("vault"), 1_000_001n]);
+      const data = INTERFACES.classToken.encodeFunctionData(name as "approve", [at("leases"), 1_000_001n]);
       return { label: name, to: at("asset"), data };
     });
     return (await grantsOf(context, steps)).map((one) => one && [one.spender, one.text, one.earlierUnits]);
-  })("is noted with the earlier one, and shown rounded up", {}, /^\[vault 1\.01\sUSD 3\], undefined$/);
+  })("is noted with the earlier one, and shown rounded up", {}, /^\[leases 1\.01\sUSD 3\], undefined$/);
 
   const check = casesOf({ "asset.allowance": 4n }, async ({ context, answers }) => {
     return (await leftOverOf(context, answers["given"] as Grant[]))?.spender;
   });
   check(
     "is the last that is above the earlier one",
-    { given: [grant("vault", 9n, 0n), grant("markets", 9n, 3n), undefined] },
+    { given: [grant("leases", 9n, 0n), grant("markets", 9n, 3n), undefined] },
     "markets",
   );
-  check("is none that was used up", { given: [grant("vault", 9n, 4n)] }, "");
-  check("is no approval of zero", { given: [grant("vault", 0n, 0n)] }, "");
+  check("is none that was used up", { given: [grant("leases", 9n, 4n)] }, "");
+  check("is no approval of zero", { given: [grant("leases", 0n, 0n)] }, "");
 
   const checkRemoval = casesOf({ earlier: 3n }, async ({ context, answers }) => {
-    return outlineOf(await removalOf(grant("vault", 9n, answers["earlier"] as bigint)).plan(context));
+    return outlineOf(await removalOf(grant("leases", 9n, answers["earlier"] as bigint)).plan(context));
   });
   const tether = { "asset.approve": refused("Error") };
-  checkRemoval("goes back to the earlier one, which open orders may need", {}, "approve(vault 3)");
-  checkRemoval("does so by way of zero for Tether", tether, "approve(vault 0), approve(vault 3)");
-  checkRemoval("goes to zero only once", { ...tether, earlier: 0n }, "approve(vault 0)");
+  checkRemoval("goes back to the earlier one, which open orders may need", {}, "approve(leases 3)");
+  checkRemoval("does so by way of zero for Tether", tether, "approve(leases 0), approve(leases 3)");
+  checkRemoval("goes to zero only once", { ...tether, earlier: 0n }, "approve(leases 0)");
 });

@@ -3,8 +3,8 @@ import { expect } from "chai";
 import { CATALOGUE } from "../../server/actions/catalogue.ts";
 import { isOffered } from "../../server/actions/modules.ts";
 
-const hiddenIf = (isOpen: boolean, isInUse: boolean) =>
-  CATALOGUE.filter((action) => !isOffered(action, { isOpen: () => isOpen, isInUse: () => isInUse }));
+const hiddenIf = (isOpen: boolean, isInUse: boolean, isOlder = false) =>
+  CATALOGUE.filter((action) => !isOffered(action, { isOpen: () => isOpen, isInUse: () => isInUse, isOlder }));
 
 describe("the portal's list of actions", () => {
   it("is whole while all modules are open", () => {
@@ -13,8 +13,15 @@ describe("the portal's list of actions", () => {
 
   it("loses only new business when a module that was used is closed", () => {
     expect(hiddenIf(false, true).map(({ name }) => name)).to.have.members(
-      "supply supply-collateral borrow deposit offer rent order fill extend bid open announce".split(" "),
+      "supply supply-collateral borrow offer rent order fill extend bid open announce".split(" "),
     );
+  });
+
+  it("loses a subscription and a new site on an older deployment, and no way out", () => {
+    const hidden = hiddenIf(false, true, true).map(({ group, name }) => `${group} ${name}`);
+    expect(hidden).to.include.members(["invest subscribe", "operator site", "power join"]);
+    const kept = CATALOGUE.map(({ group, name }) => `${group} ${name}`).filter((name) => !hidden.includes(name));
+    expect(kept).to.include.members(["invest repay", "invest withdraw", "invest claim", "compute refund"]);
   });
 
   it("has nothing of GPU-hours and power if they were never used", () => {

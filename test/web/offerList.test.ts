@@ -13,7 +13,6 @@ const SOUND = {
   raiseUntilAt: "1000",
   lotIds: ["1"],
   cautions: [],
-  ruleCautions: [],
   breaches: [],
   plantedLeaseIds: [],
   unwoundAt: null,

@@ -7,7 +7,6 @@ import { bidForCollateral } from "../../server/actions/lending/liquidation.ts";
 import { lenderOf } from "../../server/actions/operator/lenders.ts";
 import { movesPlan } from "../../server/actions/lending/markets.ts";
 import { demandClass, demandOwnContracts } from "../../server/actions/ownContracts.ts";
-import { inVault } from "../../server/actions/vault/vault.ts";
 import { rightIdOf } from "../../server/protocol/compute/rights.ts";
 import { INTERFACES } from "../../server/protocol/contracts.ts";
 import { marketId } from "../../server/protocol/marketId.ts";
@@ -158,15 +157,5 @@ describe("portal: addresses that the API names", () => {
       {},
       "Compute_OtherRight",
     );
-  });
-
-  it("takes a vault and its token from the deployment", async () => {
-    const { context } = scripted(USUAL);
-    const vault = { attach: (target: string) => ({ target }) };
-    const given = { ...context, contracts: { ...context.contracts, vault } as never as typeof context.contracts };
-    const named = { ...YEN, address: at("stranger"), asset: at("asset") };
-    const { deployment, contracts } = await inVault(given, named);
-    expect(deployment.addresses).to.include({ vault: YEN.address, asset: YEN.asset });
-    expect(contracts.vault.target).to.equal(YEN.address);
   });
 });

@@ -6,7 +6,6 @@ const own = { queryKey: ["api", "own"], meta: READS_CHAIN };
 const gate = { queryKey: ["api", "/v1/gate"] };
 const budgeted = [
   own,
-  { queryKey: ["api", "list", "/v1/vault/requests?controller=0x1"] },
   ...["payees/0x1/rent", "accounts/0x1/permission", "compute/match?model=a", "lots/1/financing/0x1"].map((path) => ({
     queryKey: ["api", `/v1/${path}`],
   })),

@@ -168,24 +168,20 @@ describe("a portfolio's part in one token", () => {
 
 describe("a portfolio's tasks", () => {
   const health = (percent: number) => String(BigInt(percent) * 10n ** 16n);
-  const tasks = (
-    changed: { position?: object; facility?: object; loan?: object; wealth?: object },
-    vaultFacilities: string[] | null = [],
-  ) => {
+  const tasks = (changed: { position?: object; facility?: object; loan?: object; wealth?: object }) => {
     const held = { shares: "1", postedShares: "0", frozenShares: "0", claimableAssets: "0", valueState: "Usable" };
     const loan = { marketId: "m", borrowAssets: "1", supplyAssets: "0", incomeAssets: "0", healthWad: health(200) };
     const books = {
       portfolio: {
         positions: [{ ...held, facility: "f", ...changed.position }],
         loans: [{ ...loan, ...changed.loan }],
+        vault: null,
         wealth: [{ claimableAssets: "0" }, { claimableAssets: "0", ...changed.wealth }],
       },
       facilities: [{ address: "f", state: "Performing", arrears: null, unwoundAt: null, ...changed.facility }],
       markets: [{ id: "m", facility: "f", params: { collateralToken: "t" } }],
     };
-    return listTasks(books as unknown as Books, vaultFacilities).map((task) =>
-      task.kind === "loan" ? task.state : task.kind,
-    );
+    return listTasks(books as unknown as Books).map((task) => (task.kind === "loan" ? task.state : task.kind));
   };
 
   it("have a loan by its distance from the limit, and one without a price", () => {
@@ -215,7 +211,7 @@ describe("a portfolio's tasks", () => {
     ).to.deep.equal([]);
   });
 
-  it("have a facility in trouble for its holders, its lenders and the holders of its vault, and for nobody else", () => {
+  it("have a facility in trouble for its holders and its lenders, and for nobody else", () => {
     for (const facility of [
       { arrears: {} },
       { state: "Enforcement" },
@@ -225,8 +221,6 @@ describe("a portfolio's tasks", () => {
       const position = { shares: "0" };
       expect(tasks({ facility })).to.deep.equal(["trouble"]);
       expect(tasks({ facility, position, loan: { supplyAssets: "1" } })).to.deep.equal(["trouble"]);
-      expect(tasks({ facility, position }, ["f"])).to.deep.equal(["trouble"]);
-      expect(tasks({ facility }, ["f"]), "held in both ways").to.deep.equal(["trouble"]);
       expect(tasks({ facility, position })).to.deep.equal([]);
     }
   });
@@ -234,7 +228,6 @@ describe("a portfolio's tasks", () => {
   it("have a refund, and say so if a facility could not be read", () => {
     expect(tasks({ facility: { state: "Refunding" }, position: { valueState: "Escrow" } })).to.deep.equal(["refund"]);
     expect(tasks({ facility: { address: "other" } })).to.deep.equal(["unchecked"]);
-    expect([tasks({}, ["f"]), tasks({}, ["other"]), tasks({}, null)]).to.deep.equal([[], ["unchecked"], ["unchecked"]]);
   });
 
   it("come worst first", () => {

@@ -17,7 +17,7 @@ describe("portal: a new block", () => {
       new QueryObserver(client, { queryKey: ["api", path], queryFn }).subscribe(() => undefined);
       return readBlocks;
     };
-    const [ofSlow, ofQuick] = [watch("/v1/lots", slow.promise), watch("/v1/vault")];
+    const [ofSlow, ofQuick] = [watch("/v1/lots", slow.promise), watch("/v1/markets")];
     await new Promise(setImmediate);
     chain.block = 2;
     const refreshing = refresh(client, ["api"], true, false);

@@ -15,9 +15,9 @@ describe("a refusal in words", () => {
     expect(said("Wallet_NotEnough", { askedUnits: 103_020_000n, heldUnits: 0n })).to.equal(
       "You need 103.02 tUSD; you have 0. Add the difference.",
     );
-    const vault = { symbol: "VAULT", decimalCount: 12 };
-    expect(said("Invest_NotEnough", { askedUnits: 12_345n * 10n ** 11n, heldUnits: 10n ** 12n }, vault)).to.equal(
-      "You need 1,234.50 VAULT; you have 1. Add the difference.",
+    const shares = { symbol: "SHARE", decimalCount: 12 };
+    expect(said("Invest_NotEnough", { askedUnits: 12_345n * 10n ** 11n, heldUnits: 10n ** 12n }, shares)).to.equal(
+      "You need 1,234.50 SHARE; you have 1. Add the difference.",
     );
   });
 

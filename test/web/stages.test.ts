@@ -109,7 +109,7 @@ describe("portal: the stages of an action's dialog", () => {
       scene.planned = undefined;
       if (planned !== undefined) return planned;
       return Promise.resolve({
-        steps: scene.labels.map((label) => ({ label, to: at("vault"), data: "0x00" })),
+        steps: scene.labels.map((label) => ({ label, to: at("markets"), data: "0x00" })),
         ...scene.plan,
       });
     },

@@ -30,7 +30,7 @@ export const READS_CHAIN = { readsChain: true };
 /** The first part of the key of a query that combines scenarios. Only in an idle tab does a block repeat it. */
 export const SCENARIO_KEY = "scenario";
 
-const BUDGETED = /\/payees\/|\/permission(\?|$)|\/vault\/requests.*controller=|\/compute\/match|\/financing\//;
+const BUDGETED = /\/payees\/|\/permission(\?|$)|\/compute\/match|\/financing\//;
 const IN_USE_MS = 30_000;
 const IDLE_MS = 900_000;
 const IDLE_AFTER_MS = 120_000;

@@ -35,12 +35,11 @@ export function Deadlines({ title, limit = 10, isOwnOnly = false, ...filter }: D
   const words = useWords(deadlineWords);
   const { language } = useLanguage();
   const account = filter.account?.toLowerCase();
-  const query = { ...filter, allKinds: "true" };
-  const paged = useList("/v1/deadlines", "after", account === undefined ? { query: { ...query, limit } } : null);
+  const paged = useList("/v1/deadlines", "after", account === undefined ? { query: { ...filter, limit } } : null);
   const whole = useWholeList(
     "/v1/deadlines",
     "after",
-    account === undefined ? null : { query: { ...query, limit: 200 } },
+    account === undefined ? null : { query: { ...filter, limit: 200 } },
   );
   const deadlines = account === undefined ? paged : whole;
   const isOwn = (one: Deadline) => account === undefined || one.accounts.some((who) => who.toLowerCase() === account);

@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import { useApiQuery } from "../api/api.tsx";
+import { useIsOlderSystem } from "../api/olderSystem.ts";
 import { Glyph } from "../components/Glyph.tsx";
 import { useDemo } from "../demo/useDemo.ts";
 import { inBoth, useWords } from "../language.tsx";
@@ -54,6 +55,21 @@ const stepWords = inBoth({
   },
 });
 
+type StepName = keyof (typeof stepWords)["en"];
+
+/** The steps that lead to new business. */
+const OPENING: readonly StepName[] = [
+  "invest",
+  "register",
+  "finish",
+  "lease",
+  "leaseMore",
+  "finance",
+  "apply",
+  "sign",
+  "rent",
+];
+
 interface Own {
   address: string;
 }
@@ -75,8 +91,9 @@ export default function NextStep({ role }: { role: PortalRole }): ReactNode {
   return viewer && <OfRole address={viewer.address} />;
 }
 
-function Step({ name, href }: { name: keyof (typeof stepWords)["en"]; href: string }) {
+function Step({ name, href }: { name: StepName; href: string }) {
   const words = useWords(stepWords);
+  if (useIsOlderSystem() && OPENING.includes(name)) return null;
   return (
     <Link href={href} className="link" data-testid="next-step">
       <span>{words.next + words[name]}</span>

@@ -13,6 +13,8 @@ export const MAIN_ROLES = { investor: "bars", operator: "rack", auditor: "shield
 export interface MenuLink {
   href: string;
   name: Named;
+  /** The name on an older deployment, where the page serves only running deals. */
+  olderName?: Named;
   /** The link is hidden while this module is closed, unless it may still hold money. */
   module?: Module;
 }
@@ -22,10 +24,9 @@ export const MENU: Record<PortalRole | "more", readonly MenuLink[]> = {
   investor: [
     { href: "/", name: "facilities" },
     { href: "/portfolio", name: "portfolio" },
-    { href: "/vault", name: "vault", module: "vault" },
     { href: "/markets", name: "markets", module: "lending" },
   ],
-  sponsor: [{ href: "/sponsor", name: "raise" }],
+  sponsor: [{ href: "/sponsor", name: "raise", olderName: "yourFacilities" }],
   buyer: [
     { href: "/compute", name: "buyHours", module: "spot" },
     { href: "/compute/hours", name: "yourHours", module: "spot" },
@@ -33,7 +34,7 @@ export const MENU: Record<PortalRole | "more", readonly MenuLink[]> = {
   lessee: [{ href: "/lessee", name: "yourLeases" }],
   operator: [
     { href: "/operator", name: "fleet" },
-    { href: "/operator/register", name: "register" },
+    { href: "/operator/register", name: "register", olderName: "agents" },
     { href: "/operator/leases", name: "leases" },
     { href: "/operator/financing", name: "financing" },
   ],
@@ -46,7 +47,7 @@ export const MENU: Record<PortalRole | "more", readonly MenuLink[]> = {
   ],
   staff: [{ href: "/staff", name: "queue" }],
   more: [
-    { href: "/operator/compute", name: "sellHours", module: "spot" },
+    { href: "/operator/compute", name: "sellHours", olderName: "yourSeries", module: "spot" },
     { href: "/operator/power", name: "power", module: "power" },
     { href: "/audit/reserves", name: "reserves" },
     { href: "/audit/access", name: "access" },

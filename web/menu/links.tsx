@@ -6,9 +6,11 @@ import { shellWords } from "../words/shell.ts";
 
 /** The links of each group of the menu, without those of closed modules. */
 export function useMenu() {
-  const { isInUse, isLoading } = useModules();
+  const { isInUse, isOlder, isLoading } = useModules();
   const linksOf = (group: keyof typeof MENU) =>
-    MENU[group].filter(({ module }) => module === undefined || isInUse(module));
+    MENU[group]
+      .filter(({ module }) => module === undefined || isInUse(module))
+      .map((link) => (isOlder ? { ...link, name: link.olderName ?? link.name } : link));
   return { linksOf, isLoading };
 }
 

@@ -22,6 +22,8 @@ export const JAPANESE_STATUSES: Record<OrderStatus, string> = {
 const statusText = (f: FactFormatter) => statusIn(f, JAPANESE_STATUSES);
 
 export const JAPANESE_REFUSALS = withSynonyms({
+  Deployment_NoNewBusiness: () =>
+    "この環境はバージョン0.10.0以前のもので、コントラクトに損失につながる既知の不具合があるため、新規の取引を受け付けていません。進行中の案件は終了まで継続し、資金は「rackbond exit」で引き出せます。新規の取引には、新しい環境をご利用ください。",
   // Wallets and permission
   Config_NoNumber: (f) => `「${f.text("text")}」は整数ではありません。数字だけを入力してください。`,
   Config_NoChoice: (f) => `「${f.text("text")}」は選べません。選択肢：${f.text("choices")}この中から選んでください。`,
@@ -38,8 +40,6 @@ export const JAPANESE_REFUSALS = withSynonyms({
   Config_NoOrder: () => "注文のハッシュを入力するか、すべての注文を選択してください。",
   Invest_BookTooThin: (f) =>
     `指値の範囲内にある注文は${f.amount("offeredShares", "down")}です。口数または指値を変更するか、指値注文をご利用ください。`,
-  Invest_NoVaultShares: () =>
-    "償還できる持分がありません。ボールトの持分がないか、口数が0です。アカウントと口数を確認してください。",
   Invest_NoIncome: () => "担保の持分に未受取の分配金はありません。次回の分配日以降にお試しください。",
   Wallet_NotEnough: (f) =>
     `${f.amount("askedUnits", "up")}が必要ですが、残高は${f.number("heldUnits", "down")}です。不足分を入金してください。`,
@@ -120,38 +120,6 @@ export const JAPANESE_REFUSALS = withSynonyms({
   Order_LoanEquity: () => TRADE_REFUSAL_WORDS.Order_LoanEquity.ja,
   Order_Unwound: () => TRADE_REFUSAL_WORDS.Order_Unwound.ja,
   Order_TooLong: () => "注文の有効期間は90日以内にしてください。有効期限を短くしてください。",
-  // The vault
-  Vault_Paused: () => "現在、預入は停止されています。償還の申請と受取は可能です。",
-  Invest_OverDeposit: (f) =>
-    `現在の預入上限は${f.amount("maxAssets", "down")}です。ボールト内のトランシェに有効な評価額がない間は預入できません。金額を減らすか、後でもう一度お試しください。`,
-  Vault_Suspended: (f) =>
-    `ガーディアンが${f.time("untilAt")}まで償還を停止しています。申請の順番は維持されます。その後にもう一度お試しください。`,
-  Vault_SuspensionTooSoon: (f) =>
-    `停止と停止の間には3日間の償還期間が必要です。${f.time("nextAt")}以降にお試しください。`,
-  Vault_NotDrawn: (f) =>
-    `ボールトはトランシェ${f.text("classToken")}を額面で保有しています。その案件の引き出し終了後にお試しください。`,
-  Vault_NoShares: () => "金額が小さいため、ボールトの持分を取得できません。金額を増やしてください。",
-  Vault_OverLimit: () => "ボールトの上限を超えます。預入額を減らしてください。",
-  Vault_TooFewShares: () => "確認後に預入価格が上がりました。価格を確認してから、もう一度預け入れてください。",
-  Vault_SeniorsShort: () =>
-    "ボールトのシニアトランシェの評価額が未払額を大きく下回るため、預入を受け付けていません。回復後にもう一度お試しください。",
-  Vault_ResidualClass: () =>
-    "シニアトランシェ専用のボールトには劣後持分を登録できません。シニアトランシェを選んでください。",
-  Vault_Worthless: () =>
-    "現在ボールトの評価額が0のため、持分の価格を算出できません。保有資産の価値が戻るまでお待ちください。",
-  Vault_ExitTooLow: (f) =>
-    `償還価格が預入価格を大きく下回るため、このバッチは支払えません。次の引き下げは${f.time("nextStepAt")}から可能です。次の引き下げを待つか、申請を取り消してください。`,
-  Vault_NotApproved: (f) =>
-    `${f.text("account")}に代わって操作する権限がありません。そのアカウントを使用してください。`,
-  Vault_TooManyRequests: () => "未完了の申請が多すぎます。支払済みの分を受け取ってから申請してください。",
-  Vault_NothingPending: () => "待機中の持分はありません。支払済みの場合は受け取ってください。",
-  Vault_NotOffered: () =>
-    "ボールトはこのトランシェを売りに出していないか、すでに売却しました。保有状況を確認してください。",
-  Vault_PriceAbove: (f) =>
-    `持分の価格は${f.amount("paidAssets", "up")}で、上限を超えています。上限を上げるか、価格が下がるまでお待ちください。`,
-  Vault_NothingCancelled: () => "返還できる持分はありません。先に待機中の申請を取り消してください。",
-  Invest_NothingReady: () =>
-    "受取可能額はありません。申請は、バッチの開始から1時間が経過し、ボールトに現金があるときに支払われます。その後にもう一度お試しください。",
   // Lending markets
   Market_Unhealthy: (f) =>
     `借入残高が${f.amount("owedAssets", "up")}になりますが、担保による借入上限は${f.number("maxAssets", "down")}です。借入を減らすか、返済するか、担保を追加してください。`,

@@ -33,12 +33,8 @@ export function StatementForm() {
   const unpublished = useRef<{ findings: string; text: string }>(undefined);
   const addresses = deployment?.addresses;
   const subjects = [
-    ...(addresses === undefined
-      ? []
-      : [
-          { value: addresses.telemetry, label: words.telemetry },
-          { value: addresses.vault, label: words.vault },
-        ]),
+    ...(addresses === undefined ? [] : [{ value: addresses.telemetry, label: words.telemetry }]),
+    ...(addresses?.vault === undefined ? [] : [{ value: addresses.vault, label: words.vault }]),
     ...facilities.map(({ address, name }) => ({ value: address, label: words.facilityOf(name) })),
   ];
   const subject = chosen ?? subjects[0]?.value ?? "";

@@ -2,6 +2,7 @@ import { Checkbox, NativeSelect } from "@mantine/core";
 import { useInputState } from "@mantine/hooks";
 import { useState } from "react";
 import { useApiQuery, useList } from "../../api/api.tsx";
+import { useIsOlderSystem } from "../../api/olderSystem.ts";
 import { IfOpen } from "../../components/IfOpen.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -17,6 +18,7 @@ import { InMarket } from "../../parts/compute/formatter.tsx";
 /** The compute market for buyers: the matching, the series on offer, and prices. */
 export default function ComputePage() {
   const words = useWords(computeWords);
+  const isOlderSystem = useIsOlderSystem();
   const models = useApiQuery("/v1/models", { query: { limit: 200 } });
   const newest = useApiQuery("/v1/compute/series", { query: { isOpen: "true", limit: 1 } });
   const [chosen, choose] = useState<string>();
@@ -28,7 +30,7 @@ export default function ComputePage() {
     <>
       <PageHead
         title={words.title}
-        lead={words.lead}
+        lead={isOlderSystem ? undefined : words.lead}
         actions={
           chosen !== undefined && (
             <NativeSelect

@@ -5,6 +5,7 @@ import { Link } from "wouter";
 import type { Facility } from "../../../server/schemas/api.ts";
 import { shownName } from "../../../server/wording/givenNames.ts";
 import { useApiQuery, useWholeList } from "../../api/api.tsx";
+import { useIsOlderSystem } from "../../api/olderSystem.ts";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
 import { demoWords } from "../../demo/demoWords.ts";
@@ -34,7 +35,9 @@ export default function HomePage() {
   const asks = useApiQuery("/v1/orders", { query: { side: "sell", limit: 100 } });
   const summary = useApiQuery("/v1/summary");
   const facilities = answer.data ?? [];
-  const list = offerListOf(facilities, asks.data?.items ?? [], Number(summary.data?.chainTimeAt ?? 0));
+  const isOlderSystem = useIsOlderSystem();
+  const offering = facilities.filter(({ state }) => !isOlderSystem || state !== "Raising");
+  const list = offerListOf(offering, asks.data?.items ?? [], Number(summary.data?.chainTimeAt ?? 0));
   const isLoading = !useOnce(!answer.isLoading && !asks.isLoading && !summary.isLoading);
   const featured = featuredOf(facilities);
   const hasPaid = featured !== undefined && featured.paymentCount > 0;
@@ -86,7 +89,7 @@ export default function HomePage() {
           </Section>
         )}
         <Payout facility={hasPaid ? featured : undefined} />
-        <Doors />
+        {!isOlderSystem && <Doors />}
       </div>
     </>
   );
@@ -98,7 +101,8 @@ function WayIn({ offer }: { offer: Tranche | undefined }) {
   const { toPortfolio } = useWords(homeWords);
   const { start } = useWords(shellWords);
   const demo = useDemo();
-  const isNew = useWallet().account === undefined;
+  const { account } = useWallet();
+  const isNew = !useIsOlderSystem() && account === undefined;
   const href = offer ? trancheHref(offer) : `/facilities/${demo?.performing}`;
   if (useMayTry("investor"))
     return (

@@ -14,7 +14,7 @@ export function Warnings({ facility, pool }: { facility: Facility; pool?: Facili
   const { mark, trigger } = useWords(dealWords);
   const titles = useWords(listingWords);
   const { language } = useLanguage();
-  const { cautions, ruleCautions, dscrBps, relatedPartyBps } = facility;
+  const { cautions, dscrBps, relatedPartyBps } = facility;
   const evidenceClass = pool?.lowestEvidenceClass ?? facility.evidenceClass;
   const warnings = [
     pool?.earlyExit && words.mayLeave(dateText(pool.earlyExit.exitAt, language, "month")),
@@ -25,9 +25,7 @@ export function Warnings({ facility, pool }: { facility: Facility; pool?: Facili
     facility.lowDscr && mark.lowDscr,
     ...facility.breaches.map((breach) => words.broken(trigger[breach.trigger])),
     dscrBps !== null && dscrBps < facility.covenants.trapDscrBps && `${words.dscr} ${coverText(dscrBps, language)}`,
-    ...[...plantingCautions(facility), ...cautions, ...ruleCautions, ...callCautions(facility)].map(
-      ({ code }) => titles[code],
-    ),
+    ...[...plantingCautions(facility), ...cautions, ...callCautions(facility)].map(({ code }) => titles[code]),
     (evidenceClass === 0 || evidenceClass === 1) && words.weak[`c${evidenceClass}`],
     relatedPartyBps > 0 && words.related(percentText(relatedPartyBps, language, 1)),
     facility.state === "Raising" && (pool?.listingWarningCount ?? 0) > 0 && words.changed,

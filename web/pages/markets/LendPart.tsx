@@ -29,7 +29,8 @@ export function LendPart({ market, own, tabs, formatter }: PartProps) {
   const { totals } = marketOf(market);
   const input = useAmountInput(coin.decimalCount);
   const tranche = useTrancheTitle()(market.params.collateralToken) ?? market.symbol;
-  const takesDeposits = useModules().isOpen("lending") && market.isInDeployment;
+  const { isOpen, isOlder } = useModules();
+  const takesDeposits = isOpen("lending") && market.isInDeployment;
   const lentAssets = suppliedAssets(totals, own?.position.supplyShares ?? 0n);
   const [search] = useSearchParams();
   const [chosen, choose] = useState<"supply" | "withdraw">(search.has("withdraw") ? "withdraw" : "supply");
@@ -80,34 +81,35 @@ export function LendPart({ market, own, tabs, formatter }: PartProps) {
       />
     </>
   );
-  const panel = !market.isInDeployment ? (
-    <Empty title={formatter.words.onlyExits} />
-  ) : (
-    <>
-      <h2>{words.title(tranche)}</h2>
-      {loss === undefined ? (
-        <Loading lineCount={4} />
-      ) : (
-        <div className="pair loan-three" data-large>
-          <Tile label={words.earns} className="figure yield" note={words.ifRepaid} isPending={rates.isPending}>
-            {percent(rates.lentBps, 2)}
-          </Tile>
-          <Tile
-            label={words.inDefault}
-            className={lostBps === 0 ? "figure" : "figure loss"}
-            note={loss === null ? words.mayLoseAll : words.withLoans(formatter.loss(loss.atLimitBps))}
-          >
-            {formatter.loss(lostBps)}
-          </Tile>
-          <Tile label={words.atWorst} className="figure loss" note={words.ofLent}>
-            <span className="unit">{words.upTo}</span>
-            {formatter.loss(10_000)}
-          </Tile>
-        </div>
-      )}
-      <Caution lead={words.onlyWhatYouCanLose}>{words.shared}</Caution>
-    </>
-  );
+  const panel =
+    isOlder || !market.isInDeployment ? (
+      <Empty title={formatter.words.onlyExits} />
+    ) : (
+      <>
+        <h2>{words.title(tranche)}</h2>
+        {loss === undefined ? (
+          <Loading lineCount={4} />
+        ) : (
+          <div className="pair loan-three" data-large>
+            <Tile label={words.earns} className="figure yield" note={words.ifRepaid} isPending={rates.isPending}>
+              {percent(rates.lentBps, 2)}
+            </Tile>
+            <Tile
+              label={words.inDefault}
+              className={lostBps === 0 ? "figure" : "figure loss"}
+              note={loss === null ? words.mayLoseAll : words.withLoans(formatter.loss(loss.atLimitBps))}
+            >
+              {formatter.loss(lostBps)}
+            </Tile>
+            <Tile label={words.atWorst} className="figure loss" note={words.ofLent}>
+              <span className="unit">{words.upTo}</span>
+              {formatter.loss(10_000)}
+            </Tile>
+          </div>
+        )}
+        <Caution lead={words.onlyWhatYouCanLose}>{words.shared}</Caution>
+      </>
+    );
   return (
     <>
       <LoanCard fields={fields} panel={panel}>

@@ -43,7 +43,9 @@ export function LoanPart({ market, own, tabs, formatter, side }: PartProps & { s
   const { before, after, lackingShares } = draft;
   const freeAssets = liquidAssets(totals);
   const rates = useRatesAfter(market, "totalBorrowAssets", min(after.owedAssets - before.owedAssets, freeAssets));
-  const isOpen = useModules().isOpen("lending");
+  const { isOlder, ...modules } = useModules();
+  const isOpen = modules.isOpen("lending");
+  const mayPledge = isOpen || (isOlder && before.owedAssets > 0n);
   // Until a wallet's position is read, the gauge must not say that it owes nothing.
   const isUnread = useWallet().account !== undefined && own === undefined;
   const isBorrowing = side === "borrow";
@@ -58,7 +60,7 @@ export function LoanPart({ market, own, tabs, formatter, side }: PartProps & { s
           : undefined;
   const hasNoShares = own?.walletShares === 0n && before.collateralShares === 0n;
   const isTyped = [shares, cash].every(({ text, typed }) => text.trim() === "" || typed.kind === "amount");
-  const isHalted = isBorrowing && (!isOpen || (halt !== undefined && cash.units !== undefined));
+  const isHalted = isBorrowing && (!mayPledge || (halt !== undefined && cash.units !== undefined));
   const worth = price.price !== null && shares.units ? (shares.units * price.price) / PRICE_SCALE : undefined;
   const pledgeHint = [
     worth !== undefined && words.worth(money(worth)),
@@ -84,18 +86,20 @@ export function LoanPart({ market, own, tabs, formatter, side }: PartProps & { s
         most={hasNoShares ? undefined : draft.shares.most}
         allLabel={words.all}
         hint={formatter.sentences(pledgeHint) || (isUnread ? words.reading : words.tryShares)}
-        isDisabled={!isOpen}
+        isDisabled={!mayPledge}
       />
-      <AmountField
-        isLarge
-        label={words.borrow}
-        input={cash}
-        unit={coin.unit}
-        {...(halt === undefined && !isUnread && draft.cash)}
-        allLabel={words.most}
-        hint={halt === undefined ? borrowHint : <span className="warn">{halt}</span>}
-        isDisabled={halt !== undefined && cash.text === ""}
-      />
+      {!isOlder && (
+        <AmountField
+          isLarge
+          label={words.borrow}
+          input={cash}
+          unit={coin.unit}
+          {...(halt === undefined && !isUnread && draft.cash)}
+          allLabel={words.most}
+          hint={halt === undefined ? borrowHint : <span className="warn">{halt}</span>}
+          isDisabled={halt !== undefined && cash.text === ""}
+        />
+      )}
       {halt === undefined && !isUnread && lackingShares > 0n && (
         <small className="warn" role="status">
           {words.overSuggested}{" "}
@@ -183,7 +187,11 @@ export function LoanPart({ market, own, tabs, formatter, side }: PartProps & { s
             action={clearing(actionOf(market, side, draft, formatter), shares, cash)}
             disabled={own === undefined || !draft.isPossible || !isTyped || isHalted}
           >
-            {words.reviews[isBorrowing ? (isPledgeOnly ? "pledge" : "loan") : isPledgeOnly ? "takeBack" : "repay"]}
+            {
+              words.reviews[
+                isBorrowing ? (isPledgeOnly || isOlder ? "pledge" : "loan") : isPledgeOnly ? "takeBack" : "repay"
+              ]
+            }
           </Review>
         )}
         <small>{!isBorrowing ? words.repayNote : hasNoShares ? words.noShares : words.borrowNote}</small>

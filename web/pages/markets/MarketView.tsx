@@ -3,6 +3,7 @@ import { useEffect, useRef } from "react";
 import { useSearchParams } from "wouter";
 import { liquidAssets } from "../../../server/model/market.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
+import { useIsOlderSystem } from "../../api/olderSystem.ts";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { useOwn } from "../../own.ts";
@@ -27,8 +28,15 @@ export function MarketView({ market }: { market: Market }) {
   const tranche = useTrancheTitle()(market.params.collateralToken) ?? market.symbol;
   const own = useOwn(["market", market.id], (chain) => ownMarket(chain, market));
   const [search, setSearch] = useSearchParams();
-  const offered = TABS.slice(isInDeployment ? 0 : 1);
-  const tab = offered.find((name) => name === search.get("tab")) ?? offered[0]!;
+  const isOlderSystem = useIsOlderSystem();
+  const isOpen = isInDeployment && !isOlderSystem;
+  // On an older deployment, the form of a loan only adds shares to a debt.
+  const mayPledge = isOpen || (isInDeployment && own !== undefined && own.position.borrowShares > 0n);
+  const offered = TABS.slice(mayPledge ? 0 : 1);
+  const tabNames = isOpen
+    ? words.tabNames
+    : { ...words.tabNames, borrow: words.pledgeMore, lend: formatter.lend.directions.withdraw };
+  const tab = offered.find((name) => name === search.get("tab")) ?? (isOpen ? "borrow" : "repay");
   // Each tab has its own form, so that no typed amount passes to another action. The focus follows to the new switch.
   const switchRef = useRef<HTMLDivElement>(null);
   const isChosenRef = useRef(false);
@@ -44,10 +52,7 @@ export function MarketView({ market }: { market: Market }) {
         isChosenRef.current = true;
         setSearch({ tab: name }, { replace: true });
       }}
-      data={offered.map((value) => ({
-        value,
-        label: value === "lend" && !isInDeployment ? formatter.lend.directions.withdraw : words.tabNames[value],
-      }))}
+      data={offered.map((value) => ({ value, label: tabNames[value] }))}
     />
   );
   const side = tab === "lend" ? "lend" : "borrow";
@@ -56,13 +61,17 @@ export function MarketView({ market }: { market: Market }) {
     <>
       {isInDeployment ? (
         <PageHead
-          title={words.titles[side]}
+          title={isOpen ? words.titles[side] : words.exitTitle}
           lead={
-            <span className="dim">
-              {words.leadStarts[side]}
-              <b>{tranche}</b>
-              {(side === "lend" ? words.lendLead : words.borrowLead)(coin.unit)}
-            </span>
+            !isOpen ? (
+              tranche
+            ) : (
+              <span className="dim">
+                {words.leadStarts[side]}
+                <b>{tranche}</b>
+                {(side === "lend" ? words.lendLead : words.borrowLead)(coin.unit)}
+              </span>
+            )
           }
           figures={
             <Figures>

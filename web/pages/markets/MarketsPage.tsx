@@ -4,6 +4,7 @@ import { liquidAssets } from "../../../server/model/market.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
+import { useIsOlderSystem } from "../../api/olderSystem.ts";
 import { Amount } from "../../components/Amount.tsx";
 import { ListTable, type Column } from "../../components/DataTable.tsx";
 import { Caution } from "../../components/Hint.tsx";
@@ -25,6 +26,7 @@ export default function MarketsPage() {
   const { words, lend } = formatter;
   const markets = useList("/v1/markets", "after", { query: OWN });
   const columns = useColumns(formatter);
+  const isOlderSystem = useIsOlderSystem();
   if (markets.isLoading) return <Loading lineCount={6} />;
   if (markets.data?.length === 1)
     return (
@@ -35,12 +37,12 @@ export default function MarketsPage() {
     );
   return (
     <>
-      <PageHead title={words.title} lead={words.lead} />
+      <PageHead title={words.title} lead={isOlderSystem ? undefined : words.lead} />
       <IfOpen module="lending" />
       <div className="card">
         <ListTable
           of={markets}
-          empty={<Empty title={words.none}>{words.noneHint}</Empty>}
+          empty={<Empty title={words.none}>{!isOlderSystem && words.noneHint}</Empty>}
           caption={words.title}
           columns={columns}
           rowKey={({ id }) => id}

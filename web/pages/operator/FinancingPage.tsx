@@ -3,6 +3,7 @@ import { useQueries } from "@tanstack/react-query";
 import { Link, useSearchParams } from "wouter";
 import type { LotDetail } from "../../../server/schemas/api.ts";
 import { API_KEY, fetchAnswer, useWholeList } from "../../api/api.tsx";
+import { useIsOlderSystem } from "../../api/olderSystem.ts";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
 import { countText } from "../../format.ts";
@@ -27,6 +28,7 @@ export default function FinancingPage() {
   const { account } = useWallet();
   const isOwn = useIsOwn();
   const money = useMoney();
+  const isOlderSystem = useIsOlderSystem();
   const query = { operator: account, isRetired: "false", isCounted: "true", limit: 200 };
   const own = useWholeList("/v1/lots", "after", { query });
   const [search] = useSearchParams();
@@ -51,14 +53,16 @@ export default function FinancingPage() {
   const chosen = byId.get(search.get("lot") ?? "") ?? lots[0];
   const none = (
     <Empty title={words.noLots}>
-      <Button component={Link} href="/operator/register" size="xs" variant="default" mt="sm">
-        {words.register}
-      </Button>
+      {!isOlderSystem && (
+        <Button component={Link} href="/operator/register" size="xs" variant="default" mt="sm">
+          {words.register}
+        </Button>
+      )}
     </Empty>
   );
   return (
     <>
-      <PageHead title={words.title} lead={words.lead} />
+      <PageHead title={words.title} lead={isOlderSystem ? undefined : words.lead} />
       <LienBreaches holders={(account === undefined ? [chosen] : lots).map((lot) => lot?.lienHolder)} />
       {money === undefined ? (
         <Loading />

@@ -4,6 +4,7 @@ import { Link } from "wouter";
 import type { Fleet, FleetLot } from "../../../server/schemas/fleet.ts";
 import { useApiQuery, useList, type ListAnswer } from "../../api/api.tsx";
 import { useProfile } from "../../api/profiles.ts";
+import { useIsOlderSystem } from "../../api/olderSystem.ts";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
 import { countText, dateText, shortHex, timeText } from "../../format.ts";
@@ -33,11 +34,12 @@ import "./fleet/fleet.css";
 export default function FleetPage() {
   const words = useWords(fleetWords);
   const { account } = useWallet();
+  const isOlderSystem = useIsOlderSystem();
   const { isMine, operator, choose } = useWhose();
   const fleet = useApiQuery("/v1/fleet", { query: { operator } });
   const lots = useList("/v1/fleet/lots", "after", { query: { operator, limit: ROW_COUNT } });
   const isEmpty = lots.data?.length === 0;
-  const register = (
+  const register = !isOlderSystem && (
     <Button component={Link} href="/operator/register" variant={isEmpty ? "filled" : "default"}>
       {words.register}
     </Button>
@@ -59,7 +61,7 @@ export default function FleetPage() {
           loading={<Loading lineCount={8} />}
           empty={
             <Empty title={words.noLots}>
-              {isMine ? words.noLotsHint : words.noLotsAnyone}
+              {isMine ? !isOlderSystem && words.noLotsHint : words.noLotsAnyone}
               <div className="fleet-start">{register}</div>
             </Empty>
           }

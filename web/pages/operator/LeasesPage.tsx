@@ -2,6 +2,7 @@ import { Button } from "@mantine/core";
 import { useState } from "react";
 import { Link, useSearchParams } from "wouter";
 import { useWholeList } from "../../api/api.tsx";
+import { useIsOlderSystem } from "../../api/olderSystem.ts";
 import { Opened } from "../../components/Opened.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Loading } from "../../components/States.tsx";
@@ -32,7 +33,11 @@ export default function LeasesPage() {
   const [isAsked, setDrafting] = useState<boolean>();
   const money = useMoney();
   const own = useOwnLots();
-  const free = own.data?.filter(({ leaseId, isRetired }) => leaseId === null && !isRetired) ?? [];
+  const isOlderSystem = useIsOlderSystem();
+  const free = (own.data ?? [])
+    .filter(({ leaseId, isRetired }) => leaseId === null && !isRetired)
+    // An older deployment leases only the lots that a facility needs. The fleet links to those that are not pledged yet.
+    .filter(({ lotId, lienHolder }) => !isOlderSystem || lienHolder !== null || lotId === search.get("lot"));
   const leaseId = search.get("lease") ?? undefined;
   const drafts = useWholeList(
     "/v1/lease-drafts",
@@ -74,7 +79,7 @@ export default function LeasesPage() {
                   {words.draft}
                 </Button>
               )}
-              {unfinanced && (
+              {unfinanced && !isOlderSystem && (
                 <Button component={Link} href={`/operator/financing?lot=${unfinanced.lotId}`}>
                   {toFinancing}
                 </Button>

@@ -7,6 +7,7 @@ import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { useWholeList } from "../../api/api.tsx";
+import { useIsOlderSystem } from "../../api/olderSystem.ts";
 import { useAmountInput } from "../../components/AmountField.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -41,7 +42,15 @@ const SIMULATED = {
 /** The way from hardware to its first reading. `?lot=` goes on with a lot that is registered. */
 export default function RegisterPage() {
   const lotId = useSearchParams()[0].get("lot");
-  return lotId === null ? <NewLot /> : <LotWay lotId={lotId} />;
+  const isOlderSystem = useIsOlderSystem();
+  if (lotId !== null) return <LotWay lotId={lotId} />;
+  return isOlderSystem ? <AgentsOnly /> : <NewLot />;
+}
+
+/** An older deployment takes no new lot, but its hosts still need their agents. */
+function AgentsOnly() {
+  const words = useWords(agentWords);
+  return <PageHead title={words.title} lead={words.lead} actions={<RegisteredLots />} />;
 }
 
 /** Registers a site, its hosts and a lot, from files that are read in the browser. */

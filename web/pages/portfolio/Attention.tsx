@@ -10,20 +10,18 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { useTrancheTitle } from "../../parts/tranche/useTrancheTitle.ts";
 import { arrearsWords } from "../../words/arrears.ts";
 import { dealWords } from "../../words/deal.ts";
-import { listTranches, listVaults, type Books } from "./holdings.ts";
+import { listClaims, listTranches, type Books } from "./holdings.ts";
 import { LoanTask } from "./LoanTask.tsx";
 import { portfolioWords } from "./portfolioWords.ts";
 import { TaskLink, TaskRow, useTaskAmount } from "./TaskRow.tsx";
 import { judgeLoan, listTasks } from "./tasks.ts";
 import { taskWords } from "./taskWords.ts";
-import { useVaultFacilities } from "./useVaultFacilities.ts";
 
 /** What the account should do or know now, the worst first. Without a task there is no card. */
 export function Attention({ books }: { books: Books }) {
   const words = useWords(taskWords);
   const { refund } = useWords(portfolioWords);
-  const vaultFacilities = useVaultFacilities(books);
-  const tasks = listTasks(books, vaultFacilities);
+  const tasks = listTasks(books);
   if (tasks.length === 0) return null;
   return (
     <section className="card section attention" aria-label={words.attention}>
@@ -38,9 +36,7 @@ export function Attention({ books }: { books: Books }) {
             </TaskRow>
           );
         const { address, name } = task.facility;
-        const isInVault = vaultFacilities?.includes(address) === true;
-        if (task.kind === "trouble")
-          return <TroubleTask key={address} books={books} facility={task.facility} isInVault={isInVault} />;
+        if (task.kind === "trouble") return <TroubleTask key={address} books={books} facility={task.facility} />;
         const link = <TaskLink href={`/facilities/${address}`} text={refund} />;
         return (
           <TaskRow key={address} title={words.refundTitle(name)} actions={link}>
@@ -52,7 +48,7 @@ export function Attention({ books }: { books: Books }) {
   );
 }
 
-function TroubleTask({ books, facility, isInVault }: { books: Books; facility: Facility; isInVault: boolean }) {
+function TroubleTask({ books, facility }: { books: Books; facility: Facility }) {
   const [words, deal, late] = [useWords(taskWords), useWords(dealWords), useWords(arrearsWords)];
   const { language } = useLanguage();
   const amount = useTaskAmount(books.portfolio);
@@ -76,7 +72,6 @@ function TroubleTask({ books, facility, isInVault }: { books: Books; facility: F
       {arrears !== null &&
         isNamed &&
         words.arrears(amount(arrears.totalAssets, asset), dateText(arrears.sinceAt, language))}
-      {isInVault && words.inVault}
     </TaskRow>
   );
 }
@@ -111,11 +106,11 @@ function ClaimTask({ books }: { books: Books }) {
   const amount = useTaskAmount(portfolio);
   const titleOf = useTrancheTitle();
   const repayable = repayableLoans(portfolio.loans);
-  const inEachToken = (parts: (readonly [token: string, assets: string])[]) =>
+  const inEachToken = (parts: (readonly [token: string, assets: bigint | string])[]) =>
     [...Map.groupBy(parts, ([token]) => token)]
       .map(([token, own]) => amount(sum(own.map(([, assets]) => BigInt(assets))), token))
       .join(words.and);
-  const ready = portfolio.wealth.filter(({ claimableAssets }) => claimableAssets !== "0");
+  const ready = listClaims(books);
   const payers = listTranches(books)
     .filter(({ readyAssets }) => readyAssets > 0n)
     .map(({ position }) => titleOf(position.token) ?? position.facilityName);
@@ -124,7 +119,7 @@ function ClaimTask({ books }: { books: Books }) {
   const repay = planned(MARKET_TITLES.repayFromIncome[language], (context) => repayAllPlan(context, repayable));
   return (
     <TaskRow
-      title={words.ready(inEachToken(ready.map((one) => [one.asset, one.claimableAssets])), ready.length)}
+      title={words.ready(inEachToken(ready), ready.length)}
       actions={
         <>
           {offersRepayment && <ActionButton action={repay} />}
@@ -136,7 +131,6 @@ function ClaimTask({ books }: { books: Books }) {
       }
     >
       {payers.length > 0 && words.paymentsOf(payers.join(words.comma))}
-      {listVaults(books).some(({ claimableAssets }) => claimableAssets !== "0") && words.redeemed}
       {repayable.length > 0 &&
         words.canRepay(inEachToken(repayable.map((loan) => [loan.asset, loan.incomeAssets])), repayable.length)}
     </TaskRow>

@@ -18,7 +18,7 @@ import { Answers } from "./Answers.tsx";
 import { Attention } from "./Attention.tsx";
 import { ComingSection } from "./ComingSection.tsx";
 import { selectToken } from "./figures.ts";
-import { listTranches, listVaults, type Books } from "./holdings.ts";
+import { listTranches, type Books } from "./holdings.ts";
 import { portfolioWords } from "./portfolioWords.ts";
 import { NoPositions, PositionsTable } from "./PositionsTable.tsx";
 import { TaxSection } from "./TaxSection.tsx";
@@ -123,9 +123,7 @@ function InToken({ all, of }: { all: Books; of: Wealth }) {
   const words = useWords(portfolioWords);
   const books = { ...all, portfolio: selectToken(all.portfolio, of.asset) };
   const coming = useComing(books);
-  const readyCount =
-    listTranches(all).filter(({ readyAssets }) => readyAssets > 0n).length +
-    listVaults(all).filter(({ claimableAssets }) => claimableAssets !== "0").length;
+  const readyCount = listTranches(all).filter(({ readyAssets }) => readyAssets > 0n).length;
   return (
     <InMoney of={toMoneyUnit(of)}>
       <div data-testid={`in-${of.assetSymbol}`}>

@@ -10,7 +10,7 @@ import { useCoins } from "../../api/coins.ts";
 import { useModules } from "../../api/modules.ts";
 import { useWords } from "../../language.tsx";
 import { tradeHref } from "../../parts/tranche/tradeHref.ts";
-import { ownShares, type Loan, type VaultPosition } from "./figures.ts";
+import { ownShares, type Loan } from "./figures.ts";
 import { portfolioWords } from "./portfolioWords.ts";
 
 interface TrancheProps {
@@ -37,16 +37,6 @@ export function TrancheActions({ position, markets, loans, hasClaim }: TranchePr
       {canSell && <To href={tradeHref(facility.address, classIndex, { side: "sell" })} text={words.sell} />}
       {canBorrow && <To href={offered.length === 1 ? `/markets/${offered[0]!.id}` : "/markets"} text={words.borrow} />}
       {facility?.state === "Refunding" && <To href={`/facilities/${facility.address}`} text={words.refund} />}
-    </>
-  );
-}
-
-export function VaultActions({ vault, href, hasClaim }: { vault: VaultPosition; href: string; hasClaim: boolean }) {
-  const words = useWords(portfolioWords);
-  return (
-    <>
-      {hasClaim && <ClaimButton symbol={vault.symbol} of={{ vault }} />}
-      <To href={href} text={words.toVault} />
     </>
   );
 }

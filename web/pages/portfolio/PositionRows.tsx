@@ -1,11 +1,10 @@
-import { Badge, Table } from "@mantine/core";
+import { Badge, Table, Text } from "@mantine/core";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import type { Weighted } from "../../../server/model/netValue.ts";
 import { WAD } from "../../../server/protocol/units.ts";
 import type { FacilityLoan } from "../../../server/schemas/money.ts";
 import { percentExactText, percentUpText } from "../../../server/wording/ratios.ts";
-import { useApiQuery } from "../../api/api.tsx";
 import { StateBadge } from "../../components/Badges.tsx";
 import { useMoney } from "../../components/Money.tsx";
 import { When } from "../../components/When.tsx";
@@ -17,7 +16,7 @@ import { Bare, useBareText } from "./amounts.tsx";
 import { ownShares, type Loan, type VaultPosition } from "./figures.ts";
 import { findMarket, type Books, type HeldTranche } from "./holdings.ts";
 import { portfolioWords } from "./portfolioWords.ts";
-import { To, TrancheActions, VaultActions } from "./PositionActions.tsx";
+import { To, TrancheActions } from "./PositionActions.tsx";
 import { isTroubled, judgeLoan, measureLoan } from "./tasks.ts";
 import type { Prospects } from "./useProspects.ts";
 
@@ -101,7 +100,7 @@ export function TrancheRow({ of, prospects, claimsApart }: HoldingProps & { of: 
   const { language } = useLanguage();
   const [text, sharesText] = [useBareText(), useSharesText()];
   const { position, facility, markets, loans, readyAssets } = of;
-  const { token, shares, postedShares, frozenShares, unlockAt, exitPriceWad, valueState = "None", xirrBps } = position;
+  const { token, shares, postedShares, frozenShares, unlockAt, exitPriceWad, valueState, xirrBps } = position;
   const title = useTrancheTitle()(token) ?? position.facilityName;
   const count = (some: bigint | string) => sharesText(some, position.assetDecimalCount);
   const hasClaim = claimsApart && readyAssets > 0n;
@@ -153,25 +152,26 @@ export function TrancheRow({ of, prospects, claimsApart }: HoldingProps & { of: 
   );
 }
 
-export function VaultRow({ of, prospects, claimsApart }: HoldingProps & { of: VaultPosition }) {
+/** A holding in an older deployment's vault. */
+export function VaultRow({ of, prospects }: { of: VaultPosition; prospects: Prospects }) {
   const words = useWords(portfolioWords);
   const { language } = useLanguage();
   const { decimalCount } = useMoney();
   const [text, sharesText] = [useBareText(), useSharesText()];
   const { asset, queuedShares, valueAssets, claimableAssets, shareDecimalCount } = of;
-  const code = useApiQuery("/v1/deployment").data?.vaults?.find((one) => one.asset === asset)?.code;
-  const href = code === undefined ? "/vault" : `/vault?currency=${code}`;
   const shares = BigInt(of.shares) + BigInt(queuedShares);
   const scaledAssets = (BigInt(valueAssets) * WAD * 10n ** BigInt(shareDecimalCount)) / 10n ** BigInt(decimalCount);
-  const hasClaim = claimsApart && claimableAssets !== "0";
   return (
     <Row
-      title={<Link href={href}>{words.vault}</Link>}
+      title={words.vault}
       note={
         <>
           {words.sharesOf(sharesText(shares, shareDecimalCount), of.symbol)}
           {queuedShares !== "0" && words.queued(sharesText(queuedShares, shareDecimalCount))}
-          {hasClaim && words.toClaim(text(claimableAssets))}
+          {claimableAssets !== "0" && words.toClaim(text(claimableAssets))}
+          <Text component="small" display="block" inherit>
+            {words.leaveVault}
+          </Text>
         </>
       }
       cost={<Bare assets={of.unknownCostShares === undefined ? of.costAssets : null} />}
@@ -182,7 +182,6 @@ export function VaultRow({ of, prospects, claimsApart }: HoldingProps & { of: Va
         </>
       }
       {...showProspect(prospects.get(asset))}
-      actions={<VaultActions vault={of} href={href} hasClaim={hasClaim} />}
     />
   );
 }

@@ -2,6 +2,7 @@ import { Group, Table, VisuallyHidden } from "@mantine/core";
 import { Link } from "wouter";
 import { debtsIn, netValueOf, ownProspectOf } from "../../../server/model/netValue.ts";
 import type { Wealth } from "../../../server/schemas/money.ts";
+import { useIsOlderSystem } from "../../api/olderSystem.ts";
 import { Caution } from "../../components/Hint.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Empty } from "../../components/States.tsx";
@@ -32,7 +33,7 @@ export function PositionsTable({ books, of, claimsApart }: TableProps & { claims
   const held = { prospects, claimsApart };
   const rows = [
     ...listTranches(books).map((one) => <TrancheRow key={one.position.token} of={one} {...held} />),
-    ...listVaults(books).map((one) => <VaultRow key={one.asset} of={one} {...held} />),
+    ...listVaults(books).map((one) => <VaultRow key={one.asset} of={one} prospects={prospects} />),
     ...lent.map((one) => <LentRow key={`lent ${one.marketId}`} books={books} of={one} prospects={prospects} />),
     of.claimableAssets !== "0" && (
       <Row key="claim" title={words.claimable} value={<Bare assets={of.claimableAssets} />} />
@@ -124,9 +125,10 @@ function TotalRow({ books, of, prospects, owes }: TableProps & { prospects: Pros
 
 export function NoPositions() {
   const words = useWords(portfolioWords);
+  const isOlderSystem = useIsOlderSystem();
   return (
     <Empty title={words.noPositions}>
-      {words.noPositionsHint}
+      {!isOlderSystem && words.noPositionsHint}
       <Group justify="center" mt="xs">
         <Link href="/">{words.toFacilities}</Link>
       </Group>

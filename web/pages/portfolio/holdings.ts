@@ -35,9 +35,18 @@ export function listTranches({ portfolio, facilities, markets: allMarkets }: Boo
   });
 }
 
-/** The vaults in which the account has shares or money. */
+/** The vaults of an older deployment in which the account has shares or money. */
 export function listVaults({ portfolio }: Books): VaultPosition[] {
   return vaultsIn(portfolio).filter((one) => [one.shares, one.queuedShares, one.claimableAssets].some(isPositive));
+}
+
+/** The money that the portal can claim, in each token. A vault's money is taken out with `rackbond exit`. */
+export function listClaims({ portfolio }: Books): (readonly [token: string, assets: bigint])[] {
+  return portfolio.wealth.flatMap(({ asset, claimableAssets }) => {
+    const vault = vaultsIn(portfolio).find((one) => one.asset === asset);
+    const assets = BigInt(claimableAssets) - BigInt(vault?.claimableAssets ?? 0);
+    return assets > 0n ? [[asset, assets] as const] : [];
+  });
 }
 
 export function findMarket({ markets }: Books, { marketId }: Loan): Market | undefined {

@@ -5,7 +5,7 @@ import type { Facility } from "../../../server/schemas/api.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
 import type { Position } from "../../../server/schemas/money.ts";
 import { ownShares, type Loan } from "./figures.ts";
-import { findMarket, listTranches, type Books } from "./holdings.ts";
+import { findMarket, listClaims, listTranches, type Books } from "./holdings.ts";
 
 // What in a portfolio needs its owner's attention.
 
@@ -40,9 +40,9 @@ export function isTroubled({ state, arrears, unwoundAt }: Facility): boolean {
   return state !== "Closed" && (arrears !== null || isWoundDown);
 }
 
-/** The tasks of a portfolio, the worst first. `vaultFacilities` is null if the holdings of its vaults are not known. */
-export function listTasks(books: Books, vaultFacilities: readonly string[] | null): Task[] {
-  const { loans, facilityLoans = [], wealth } = books.portfolio;
+/** The tasks of a portfolio, the worst first. */
+export function listTasks(books: Books): Task[] {
+  const { loans, facilityLoans = [] } = books.portfolio;
   const held = listTranches(books).filter(({ position }) => ownShares(position) > 0n);
   const stakes = new Set([
     ...held.map(({ position }) => position.facility),
@@ -50,9 +50,7 @@ export function listTasks(books: Books, vaultFacilities: readonly string[] | nul
     ...loans.filter(({ supplyAssets }) => supplyAssets !== "0").map((loan) => findMarket(books, loan)?.facility),
   ]);
   const facilities = books.facilities.filter(({ address }) => stakes.has(address));
-  const isUnchecked =
-    held.some(({ facility }) => facility === undefined) ||
-    (vaultFacilities?.some((address) => books.facilities.every((one) => one.address !== address)) ?? true);
+  const isUnchecked = held.some(({ facility }) => facility === undefined);
   const tasks: (Task | false)[] = [
     ...loans.map((loan): Task | false => {
       const state = judgeLoan(loan);
@@ -63,16 +61,13 @@ export function listTasks(books: Books, vaultFacilities: readonly string[] | nul
         ? { kind: "refund", facility }
         : isTroubled(facility) && { kind: "trouble", facility },
     ),
-    ...books.facilities
-      .filter(({ address }) => vaultFacilities?.includes(address) && !stakes.has(address))
-      .map((facility): Task | false => isTroubled(facility) && { kind: "trouble", facility }),
     ...held.flatMap(({ position, facility }): (Task | false)[] => {
-      const { frozenShares, valueState = "None" } = position;
+      const { frozenShares, valueState } = position;
       const isPriced = valueState === "Usable" || valueState === "Escrow" || facility?.state === "Closed";
       return [frozenShares !== "0" && { kind: "frozen", position }, !isPriced && { kind: "price", position }];
     }),
     isUnchecked && { kind: "unchecked" },
-    wealth.some(({ claimableAssets }) => claimableAssets !== "0") && { kind: "claim" },
+    listClaims(books).length > 0 && { kind: "claim" },
   ];
   const rank = (task: Task) => WORST_FIRST.indexOf(task.kind === "loan" ? task.state : task.kind);
   return tasks.filter((task) => task !== false).sort((one, other) => rank(one) - rank(other));

@@ -2,14 +2,12 @@ import { useQueries } from "@tanstack/react-query";
 import {
   readDeposit,
   readTranche,
-  readVaultProspects,
   UNKNOWN_PROSPECT,
   type HoldingProspect,
 } from "../../../server/actions/shares/prospects.ts";
 import type { Prospect, Weighted } from "../../../server/model/netValue.ts";
 import type { Portfolio } from "../../../server/schemas/money.ts";
 import { pageApi } from "../../action/portalApi.ts";
-import { useApiQuery } from "../../api/api.tsx";
 import { SCENARIO_KEY } from "../../api/pace.ts";
 import { SCENARIO_ASKING } from "../../parts/loans/useRates.ts";
 import { ownShares, vaultsIn } from "./figures.ts";
@@ -22,7 +20,6 @@ export type Prospects = ReadonlyMap<
 
 /** The yield and the loss of each of an account's tranches, vaults and deposits. */
 export function useProspects(portfolio: Portfolio): Prospects {
-  const others = useApiQuery("/v1/deployment").data?.vaults;
   const holdings = [
     ...portfolio.positions
       .filter((position) => ownShares(position) > 0n)
@@ -33,10 +30,14 @@ export function useProspects(portfolio: Portfolio): Prospects {
         valueAssets: position.valueAssets,
         read: () => readTranche(pageApi, position.facility, position.classIndex),
       })),
-    ...vaultsIn(portfolio).map(({ asset, valueAssets }) => {
-      const code = others?.find((one) => one.asset === asset)?.code;
-      return { key: [asset, code], asset, shares: 0n, valueAssets, read: () => readVaultProspects(pageApi, code) };
-    }),
+    // No scenario covers an older deployment's vault, so the totals that include one are not known either.
+    ...vaultsIn(portfolio).map(({ asset, valueAssets }) => ({
+      key: [asset],
+      asset,
+      shares: 0n,
+      valueAssets,
+      read: () => Promise.resolve(UNKNOWN_PROSPECT),
+    })),
     ...portfolio.loans.map(({ marketId, asset, supplyAssets }) => ({
       key: [marketId],
       asset,

@@ -9,6 +9,7 @@ import { shownName } from "../../../server/wording/givenNames.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { useApiQuery } from "../../api/api.tsx";
+import { useIsOlderSystem } from "../../api/olderSystem.ts";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { InEnglish } from "../../components/InEnglish.tsx";
@@ -26,6 +27,7 @@ export default function ApplicationPage() {
   const words = useWords(sponsorWords);
   const { language } = useLanguage();
   const { applicationId = "" } = useParams();
+  const isOlderSystem = useIsOlderSystem();
   const answer = useApiQuery("/v1/applications/:applicationId", { params: { applicationId } });
   const known = answer.data;
   return (
@@ -61,7 +63,7 @@ export default function ApplicationPage() {
         {(application) => (
           <>
             {application.facility !== null && <Running address={application.facility} />}
-            <ProgressPart application={application} />
+            {(application.facility !== null || !isOlderSystem) && <ProgressPart application={application} />}
             <SimulationPart key={applicationId} text={application.deal} rules={rulesOf(application)} />
             {application.facility === null && application.closing === null && <Closing application={application} />}
           </>

@@ -3,6 +3,7 @@ import type { ApplicationHead } from "../../../server/schemas/applications.ts";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import { shownName } from "../../../server/wording/givenNames.ts";
 import { useApiQuery, useList } from "../../api/api.tsx";
+import { useIsOlderSystem } from "../../api/olderSystem.ts";
 import { AddressText } from "../../components/AddressText.tsx";
 import { ListTable, type Column } from "../../components/DataTable.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
@@ -22,6 +23,15 @@ const LEAD_SEC = 14 * DAY_SEC;
 export default function SponsorPage() {
   const words = useWords(sponsorWords);
   const summary = useApiQuery("/v1/summary");
+  const isOlderSystem = useIsOlderSystem();
+  if (isOlderSystem)
+    return (
+      <>
+        <PageHead title={words.facilities} />
+        <SponsoredFacilities />
+        <Applications />
+      </>
+    );
   return (
     <>
       <PageHead title={words.title} lead={words.lead} />

@@ -6,7 +6,6 @@ import { queueOf } from "../../../server/actions/staff/queue.ts";
 import type { QueueItem } from "../../../server/actions/staff/queueItem.ts";
 import { rateLessee } from "../../../server/actions/staff/rating.ts";
 import { standstill } from "../../../server/actions/workout/standstill.ts";
-import { suspendVault } from "../../../server/actions/workout/suspension.ts";
 import { GRADE_MEANINGS, gradeText } from "../../../server/wording/ratingScale.ts";
 import { useChainReader } from "../../wallet/useChain.ts";
 import { contextOf } from "../../action/planned.tsx";
@@ -37,7 +36,7 @@ export default function StaffPage() {
       <Queue />
       <Fold title={words.unprompted} lead={words.unpromptedLead} isSection>
         <Group gap="xs">
-          {[rateLessee, setCurve, standstill, suspendVault].map(({ group, name, title }) => (
+          {[rateLessee, setCurve, standstill].map(({ group, name, title }) => (
             <ActionLink key={name} action={`${group} ${name}`} fields={{}}>
               {title[language]}
             </ActionLink>

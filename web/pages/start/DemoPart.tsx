@@ -2,6 +2,7 @@ import { Button, Group, SimpleGrid, Stack } from "@mantine/core";
 import { navigate } from "wouter/use-browser-location";
 import { DEMO_ROLES, type Demo, type DemoRole } from "../../../server/schemas/demo.ts";
 import { useApiQuery } from "../../api/api.tsx";
+import { useIsOlderSystem } from "../../api/olderSystem.ts";
 import { Glyph } from "../../components/Glyph.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
@@ -42,15 +43,16 @@ export function DemoPart() {
 }
 
 /** Where a role's job begins. A new operator has no fleet to look at yet. */
-function firstPageOf(role: DemoRole, { performing }: Demo): string {
+function firstPageOf(role: DemoRole, { performing }: Demo, isOlderSystem: boolean): string {
   if (role === "investor") return `/facilities/${performing}`;
-  return role === "operator" ? "/operator/register" : MENU[role][0]!.href;
+  return role === "operator" && !isOlderSystem ? "/operator/register" : MENU[role][0]!.href;
 }
 
 /** The three main roles as cards, and the others below them. */
 function RoleChoice({ demo, attempt, busyWith, failure }: { demo: Demo } & ReturnType<typeof useAttempt>) {
   const words = useWords(startWords);
   const shell = useWords(shellWords);
+  const isOlderSystem = useIsOlderSystem();
   const { tryAs } = useWords(demoWords);
   const { account, demoRole, isOnChain, tryDemo, tryOwn, switchChain } = useWallet();
   const hasOwnWallet = account !== undefined && demoRole === undefined;
@@ -61,13 +63,13 @@ function RoleChoice({ demo, attempt, busyWith, failure }: { demo: Demo } & Retur
       attempt(wallet + role, async () => {
         if (wallet === "own" && isOnChain === false) await switchChain();
         await (wallet === "own" ? tryOwn : tryDemo)(role);
-        navigate(firstPageOf(role, demo));
+        navigate(firstPageOf(role, demo, isOlderSystem));
       }),
   });
   const offer = (role: DemoRole, variant: "filled" | "default") => (
     <>
       <h3>{shell[role]}</h3>
-      <p className="dim grow">{words.jobs[role]}</p>
+      <p className="dim grow">{!isOlderSystem && words.jobs[role]}</p>
       <Group gap="xs" mt={6}>
         <Button variant={hasOwnWallet ? "default" : variant} data-testid={`try-${role}`} {...choosing(role, "demo")}>
           {tryAs[role]}

@@ -3,6 +3,7 @@ import type { ReactNode } from "react";
 import { Link } from "wouter";
 import type { Demo, DemoNote, DemoRole } from "../../../server/schemas/demo.ts";
 import { useApiQuery } from "../../api/api.tsx";
+import { useIsOlderSystem } from "../../api/olderSystem.ts";
 import { InEnglish } from "../../components/InEnglish.tsx";
 import { Section } from "../../components/Section.tsx";
 import { When } from "../../components/When.tsx";
@@ -18,34 +19,52 @@ interface RoleStepsProps {
 
 type StepName = keyof (typeof startWords)["en"]["steps"];
 
+/** The steps that an older deployment still allows. */
+const RUNNING: readonly StepName[] = [
+  "read",
+  "claim",
+  "prove",
+  "papers",
+  "invoice",
+  "prepay",
+  "pay",
+  "queue",
+  "propose",
+  "execute",
+  "connect",
+  "measure",
+  "stop",
+];
+
 /** The steps of a role's job, each with a link to its page. */
 export function RoleSteps({ demo, role, account }: RoleStepsProps) {
   const words = useWords(startWords);
+  const isOlderSystem = useIsOlderSystem();
 
-  const step = (name: StepName, href: string, more?: ReactNode) => (
-    <li key={name} style={{ display: "block" }}>
-      <Text span fw={600}>
-        {href.startsWith("/v1/") ? (
-          <a href={href} download>
-            {words.steps[name]}
-            <InEnglish />
-          </a>
-        ) : (
-          <Link href={href}>{words.steps[name]}</Link>
-        )}
-      </Text>
-      <Text size="sm" c="dimmed" component="div">
-        {words.hints[name]} {more}
-      </Text>
-    </li>
-  );
+  const step = (name: StepName, href: string, more?: ReactNode) =>
+    (!isOlderSystem || RUNNING.includes(name)) && (
+      <li key={name} style={{ display: "block" }}>
+        <Text span fw={600}>
+          {href.startsWith("/v1/") ? (
+            <a href={href} download>
+              {words.steps[name]}
+              <InEnglish />
+            </a>
+          ) : (
+            <Link href={href}>{words.steps[name]}</Link>
+          )}
+        </Text>
+        <Text size="sm" c="dimmed" component="div">
+          {words.hints[name]} {more}
+        </Text>
+      </li>
+    );
   const lotId = demo.waitingLotId ?? "";
   const steps = {
     investor: [
       step("read", `/facilities/${demo.performing}`),
       step("claim", "/portfolio"),
       step("subscribe", `/facilities/${demo.raising}`),
-      step("save", "/vault"),
     ],
     operator: [
       step(
@@ -87,11 +106,13 @@ export function RoleSteps({ demo, role, account }: RoleStepsProps) {
   };
   return (
     <>
-      <Section title={words.stepsOf[role]} lead={words.given[role]}>
-        <ol className="timeline" data-testid="steps" data-account={account}>
-          {steps[role]}
-        </ol>
-      </Section>
+      {steps[role].some(Boolean) && (
+        <Section title={words.stepsOf[role]} lead={words.given[role]}>
+          <ol className="timeline" data-testid="steps" data-account={account}>
+            {steps[role]}
+          </ol>
+        </Section>
+      )}
       {role === "operator" && demo.notes.length > 0 && <Notes notes={demo.notes} />}
     </>
   );

@@ -1,6 +1,7 @@
 import { Text } from "@mantine/core";
 import { Link } from "wouter";
 import { useApiQuery } from "../../api/api.tsx";
+import { useIsOlderSystem } from "../../api/olderSystem.ts";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
@@ -38,13 +39,16 @@ export default function StartPage() {
 function OtherRoles() {
   const words = useWords(startWords);
   const shell = useWords(shellWords);
+  const isOlderSystem = useIsOlderSystem();
   return (
     <>
-      <Section title={words.operators}>
-        <Text size="sm">
-          {words.operatorsHow} <Link href="/operator/register">{shell.register}</Link>
-        </Text>
-      </Section>
+      {!isOlderSystem && (
+        <Section title={words.operators}>
+          <Text size="sm">
+            {words.operatorsHow} <Link href="/operator/register">{shell.register}</Link>
+          </Text>
+        </Section>
+      )}
       <Section title={words.auditors}>
         <Text size="sm">
           {words.auditorsHow} <Link href="/audit/access">{shell.access}</Link>

@@ -59,7 +59,7 @@ export const facilityWords = withLabels({
     receivables: "Unpaid invoices, reduced by age",
     lotsPart: "GPU lots: future rent and hardware",
     lotsNetPart: "GPU lots: future rent and hardware (the safety discounts include senior fees)",
-    noPrice: (name: string) => `${name} has no price for loans and the vault.`,
+    noPrice: (name: string) => `${name} has no price for loans.`,
     unknownCause: {
       RentInDoubt: "It is not covered without the rent or the lots that were in doubt at the last appraisal.",
       NoHardwarePrice: "It is not covered without hardware whose price is unknown.",
@@ -227,7 +227,7 @@ export const facilityWords = withLabels({
     receivables: "未収賃料（経過期間に応じて減額）",
     lotsPart: "GPUロット（将来賃料とハードウェア）",
     lotsNetPart: "GPUロット（将来賃料とハードウェア。掛目後は優先費用控除後）",
-    noPrice: (name: string) => `${name}には、借入やボールトに使える価格がありません。`,
+    noPrice: (name: string) => `${name}には、借入に使える価格がありません。`,
     unknownCause: {
       RentInDoubt: "直近の評価で疑義のあった賃料やロットを除くと、全額はカバーされないためです。",
       NoHardwarePrice: "価格が不明なハードウェアを除くと、全額はカバーされないためです。",

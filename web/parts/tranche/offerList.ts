@@ -65,8 +65,8 @@ export function offerListOf(facilities: readonly Facility[], asks: readonly Orde
         (facility.state === "Funding" && isFull && !isOffered ? full : rows).push({ facility, of, isOffered });
       }
     }
-  const keysOf = ({ facility: { cautions, ruleCautions }, of, isOffered }: Tranche) =>
-    [!isOffered, cautions.length + ruleCautions.length > 0, of.kind !== "Senior", of.classIndex].map(Number);
+  const keysOf = ({ facility: { cautions }, of, isOffered }: Tranche) =>
+    [!isOffered, cautions.length > 0, of.kind !== "Senior", of.classIndex].map(Number);
   const differences = (one: Tranche, other: Tranche) => keysOf(one).map((key, i) => key - keysOf(other)[i]!);
   return { rows: rows.sort((one, other) => differences(one, other).find(Boolean) ?? 0), full };
 }

@@ -3,6 +3,7 @@ import { useInputState } from "@mantine/hooks";
 import { ADMIN_ROLE_ID } from "../../../../server/protocol/restricted.ts";
 import type { Access, Operation, Role } from "../../../../server/schemas/access.ts";
 import { hrefOf, useWholeList, type ListAnswer } from "../../../api/api.tsx";
+import { useIsOlderSystem } from "../../../api/olderSystem.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Fold } from "../../../components/Fold.tsx";
@@ -109,6 +110,7 @@ function Waiting({ operations }: { operations: Operation[] }) {
 
 function Roles({ roles }: { roles: readonly Role[] }) {
   const words = useWords(accessWords);
+  const powers = { ...words.power, ...(useIsOlderSystem() && words.olderPower) };
   const nameOf = (role: Role) => textOf(words.name, role) ?? role.role;
   const vacant = roles.filter(({ members }) => members.length === 0).map(nameOf);
   const footer = (
@@ -125,7 +127,7 @@ function Roles({ roles }: { roles: readonly Role[] }) {
         rowKey={({ roleId }) => roleId}
         columns={[
           { title: words.role, cell: (role) => <b>{nameOf(role)}</b> },
-          { title: words.may, wraps: true, cell: (role) => textOf(words.power, role) ?? words.otherPower },
+          { title: words.may, wraps: true, cell: (role) => textOf(powers, role) ?? words.otherPower },
           { title: words.holders, wraps: true, cell: ({ members }) => <Members members={members} /> },
         ]}
       />

@@ -1,5 +1,6 @@
 import { Button } from "@mantine/core";
 import { Link } from "wouter";
+import { useIsOlderSystem } from "../../../api/olderSystem.ts";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
@@ -16,15 +17,18 @@ export default function HoursPage() {
   const market = useWords(computeWords);
   const words = useWords(hoursWords);
   const { account } = useWallet();
+  const isOlderSystem = useIsOlderSystem();
   return (
     <>
       <PageHead
         title={market.yourHours}
         lead={words.lead}
         actions={
-          <Button component={Link} href="/compute" variant="default">
-            {words.find}
-          </Button>
+          !isOlderSystem && (
+            <Button component={Link} href="/compute" variant="default">
+              {words.find}
+            </Button>
+          )
         }
       />
       {account === undefined ? (

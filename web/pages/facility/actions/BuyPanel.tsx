@@ -2,6 +2,7 @@ import { Stack } from "@mantine/core";
 import { useSearchParams } from "wouter";
 import { depthOf } from "../../../../server/model/spending.ts";
 import { TRADE_REFUSAL_WORDS, tradeRefusalOf } from "../../../../server/protocol/financing/offering.ts";
+import { useIsOlderSystem } from "../../../api/olderSystem.ts";
 import type { AmountInput } from "../../../components/AmountField.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { dealWords } from "../../../words/deal.ts";
@@ -19,12 +20,14 @@ export function BuyPanel({ facts, of, input }: TrancheProps & { input: AmountInp
   const { facility, language } = facts;
   const { words, roughly } = textsOf(facts);
   const { account = "" } = useWallet();
+  const isOlderSystem = useIsOlderSystem();
   const { isBuying, isLinked, control } = useSide();
   const [search, setSearch] = useSearchParams();
   const tranche = useTranche(facts, of, input.units);
   if (facility.state === "Closed") return <p className="card">{dealWords[language].stateHint.Closed}</p>;
   const { availableAssets, asks } = tranche;
   const [isRaising, isRefunding] = [facility.state === "Raising", facility.state === "Refunding"];
+  const isClosedRaise = isRaising && isOlderSystem;
   const isBorrower = facility.borrower?.toLowerCase() === account.toLowerCase();
   const refusal = isRaising && isBorrower ? undefined : tradeRefusalOf(facility, of);
   const isTraded = !isRaising && !isRefunding && refusal === undefined;
@@ -40,7 +43,11 @@ export function BuyPanel({ facts, of, input }: TrancheProps & { input: AmountInp
           <h2>{trancheName(facility, of, language)}</h2>
           <small>
             {of.symbol}
-            {availableAssets > 0n && refusal === undefined && !isSelling && offered(roughly(availableAssets))}
+            {availableAssets > 0n &&
+              refusal === undefined &&
+              !isSelling &&
+              !isClosedRaise &&
+              offered(roughly(availableAssets))}
           </small>
         </div>
         {(isTraded || isOrdering) && control}
@@ -53,6 +60,8 @@ export function BuyPanel({ facts, of, input }: TrancheProps & { input: AmountInp
         <OrderForm key={of.token} facts={facts} of={of} isBuying={isBuying} />
       ) : isSelling ? (
         <SellForm key={of.token} facts={facts} of={of} isFocused={isLinked} />
+      ) : isClosedRaise ? (
+        <p>{words.noSubscriptions}</p>
       ) : (
         <BuyForm {...{ facts, of, input, tranche }} />
       )}

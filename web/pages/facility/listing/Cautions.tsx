@@ -18,11 +18,7 @@ export function Cautions({ facility }: { facility: Facility }) {
     const issue = KNOWN_ISSUES.find(({ number }) => number === ISSUE_NUMBERS[code]);
     return issue === undefined ? words[code] : words.knownIssue(issue.number, issue.title[language]);
   };
-  const { cautions, ruleCautions } = facility;
-  const others = [...cautions, ...ruleCautions].map(({ code }) => ({
-    code,
-    words: CAUTION_WORDS[code],
-  }));
+  const others = facility.cautions.map(({ code }) => ({ code, words: CAUTION_WORDS[code] }));
   return [...plantingCautions(facility), ...others, ...callCautions(facility)].map(({ code, words: text }) => (
     <Alert
       key={code}

@@ -1,3 +1,4 @@
+import { hasHandOver } from "../../../../server/actions/compute/book.ts";
 import { WAIVE } from "../../../../server/actions/compute/hosting.ts";
 import type { Allocation } from "../../../../server/schemas/compute/holdings.ts";
 import { ActionButton } from "../../../action/action.tsx";
@@ -7,11 +8,11 @@ import { AddressText } from "../../../components/AddressText.tsx";
 import { ListTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";
+import { useOwn } from "../../../own.ts";
 import { shellWords } from "../../../words/shell.ts";
 import { AllocationLink, devicesText, useDeliveryColumns } from "../../../parts/compute/delivery.tsx";
 import { hoursWords } from "../../../parts/compute/hoursWords.ts";
 import { useFormatter } from "../../../parts/compute/formatter.tsx";
-import { useHandOver } from "./offerInputs.ts";
 import { sellingWords } from "./sellingWords.ts";
 
 /** The allocations of a series, with the keys that its operator has to let in. */
@@ -20,7 +21,7 @@ export function AccessPart({ seriesId }: { seriesId: string }) {
   const words = useWords(sellingWords);
   const { devices, unnamed, user, number } = useWords(hoursWords);
   const { signIn } = useWords(shellWords);
-  const hasFees = useHandOver() === true;
+  const hasFees = useOwn(["handOver"], hasHandOver) === true;
   const asked = { params: { seriesId } };
   const allocations = useList("/v1/compute/series/:seriesId/allocations", "before", asked);
   const { gpus, hours, state } = useDeliveryColumns();

@@ -3,6 +3,7 @@ import { BASTION, LIST_BUYERS, PAUSE, RESUME } from "../../../../server/actions/
 import type { Series } from "../../../../server/schemas/compute/series.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
+import { useIsOlderSystem } from "../../../api/olderSystem.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { seriesFacts } from "../../../parts/compute/facts.ts";
 import { Fields } from "../../../parts/compute/fields.tsx";
@@ -17,6 +18,7 @@ export function HostingForm({ series }: { series: Series }) {
   const facts = { series: seriesFacts(series) };
   const bastion = useBastion(hosting);
   const buyers = useAccounts();
+  const isOlderSystem = useIsOlderSystem();
   const selling = hosting.isPaused ? RESUME : PAUSE;
   return (
     <Stack>
@@ -29,7 +31,9 @@ export function HostingForm({ series }: { series: Series }) {
           action={planned(BASTION.title, (context) => BASTION.plan(context, { ...facts, ...bastion.value! }))}
           disabled={bastion.value === undefined}
         />
-        <ActionButton action={planned(selling.title, (context) => selling.plan(context, facts))} variant="default" />
+        {!(isOlderSystem && hosting.isPaused) && (
+          <ActionButton action={planned(selling.title, (context) => selling.plan(context, facts))} variant="default" />
+        )}
       </Group>
       {hosting.hasBuyerList && (
         <>

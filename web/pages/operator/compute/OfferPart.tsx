@@ -118,14 +118,12 @@ function OfferForm({ lot, indexAssets }: { lot: LotDetail; indexAssets: bigint |
         />
       </Fields>
       <HourlyPowerFields input={inputs.power} />
-      {form.canHost && (
-        <Checkbox
-          label={words.hosted}
-          description={words.hostedHint}
-          checked={form.isHosted}
-          onChange={(event) => form.setHosted(event.currentTarget.checked)}
-        />
-      )}
+      <Checkbox
+        label={words.hosted}
+        description={words.hostedHint}
+        checked={form.isHosted}
+        onChange={(event) => form.setHosted(event.currentTarget.checked)}
+      />
       {form.isHosted && (
         <>
           <Fields>

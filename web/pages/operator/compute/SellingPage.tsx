@@ -1,5 +1,6 @@
 import type { Series } from "../../../../server/schemas/compute/series.ts";
 import { useList } from "../../../api/api.tsx";
+import { useIsOlderSystem } from "../../../api/olderSystem.ts";
 import type { Column } from "../../../components/DataTable.tsx";
 import { IfOpen } from "../../../components/IfOpen.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
@@ -7,6 +8,7 @@ import { Section } from "../../../components/Section.tsx";
 import { Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
+import { shellWords } from "../../../words/shell.ts";
 import { ChooseButton, useChosen } from "../../../parts/compute/Chosen.tsx";
 import { LotIncomeSection } from "../../../parts/compute/IncomeSection.tsx";
 import { useRecordColumns } from "../../../parts/compute/record.tsx";
@@ -20,10 +22,12 @@ import { sellingWords } from "./sellingWords.ts";
 /** The compute market for operators: their series, and the form that offers a lot. */
 export default function SellingPage() {
   const words = useWords(sellingWords);
+  const { yourSeries } = useWords(shellWords);
   const { account } = useWallet();
+  const isOlderSystem = useIsOlderSystem();
   return (
     <>
-      <PageHead title={words.title} lead={words.lead} />
+      {isOlderSystem ? <PageHead title={yourSeries} /> : <PageHead title={words.title} lead={words.lead} />}
       {account === undefined ? (
         <Empty title={words.connect} />
       ) : (

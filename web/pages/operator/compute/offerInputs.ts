@@ -1,5 +1,4 @@
 import { useState } from "react";
-import { hasHandOver } from "../../../../server/actions/compute/book.ts";
 import { powerPricesIn } from "../../../../server/actions/compute/fields.ts";
 import { HOST_GPU_COUNT } from "../../../../server/actions/compute/hosting.ts";
 import { bondOf, limitsFor, OFFER, PARTS, type Offer } from "../../../../server/actions/compute/offer.ts";
@@ -7,12 +6,10 @@ import { firstText } from "../../../../server/actions/fields.ts";
 import { lengthIn } from "../../../../server/actions/quantities.ts";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import { INTERCONNECTS } from "../../../../server/protocol/compute/names.ts";
-import { AHEAD_HOUR_COUNT } from "../../../../server/protocol/compute/sale.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../../server/protocol/seconds.ts";
 import { textOfAmount } from "../../../amount.ts";
 import { useAmountInput } from "../../../components/AmountField.tsx";
 import { dateValue } from "../../../format.ts";
-import { useOwn } from "../../../own.ts";
 import { unitsOr, useCount } from "../../../parts/compute/fields.tsx";
 import { useFormatter } from "../../../parts/compute/formatter.tsx";
 import { useAccounts, useBastion } from "./hostingFields.tsx";
@@ -38,11 +35,6 @@ function complete<T extends object>(values: T): Complete<T> | undefined {
   return Object.values(values).includes(undefined) ? undefined : (values as Complete<T>);
 }
 
-/** Whether the market has hosted series and stops; undefined until the wallet has told. */
-export function useHandOver(): boolean | undefined {
-  return useOwn(["handOver"], hasHandOver);
-}
-
 /** `indexAssets` is the newest index of the lot's model, if there is one. */
 export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) {
   const { money, nextAt } = useFormatter();
@@ -50,7 +42,6 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
   const todayAt = nextAt - (nextAt % DAY_SEC);
   const [firstDay, setFirstDay] = useState(dateValue(todayAt));
   const [interconnect, setInterconnect] = useState(first("interconnect"));
-  const canHost = useHandOver() === true;
   const [isHosted, setHosted] = useState(false);
   const expiresAt = Math.min(
     ...lot.levels.filter(({ level }) => level <= lot.evidenceClass).map((one) => Number(one.expiresAt)),
@@ -113,9 +104,7 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
     maintenanceLength: whole(inputs.maintenanceHours, HOUR_SEC),
     auctionGpus: whole(inputs.auctioned),
   });
-  // An older market bonds spot sales too. There the default covers the hours that the spot sale can have open at once.
-  const firstBond =
-    terms && bondOf(terms, terms.gpus, canHost ? 0n : BigInt(Math.min(Number(terms.days) * 24, AHEAD_HOUR_COUNT)));
+  const firstBond = terms && bondOf(terms, terms.gpus, 0n);
   const bond = unitsOr(inputs.bond, firstBond);
   const hosts = complete({
     at: inputs.bastion.value,
@@ -145,7 +134,6 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
     setFirstDay,
     interconnect,
     setInterconnect,
-    canHost,
     isHosted,
     setHosted,
     defaults: { ...limits, bond: firstBond },

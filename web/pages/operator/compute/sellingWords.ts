@@ -5,7 +5,7 @@ export const sellingWords = withLabels({
   en: {
     title: "Sell hours",
     lead: "Offer the GPUs that no lease has. Their income goes to whoever gets the lot's rent.",
-    connect: "Connect the operator's wallet to offer hours",
+    connect: "Connect the operator's wallet to see its series",
     yours: "Your series",
     manage: "Manage",
     sellable: "Sales that the bond covers",
@@ -66,7 +66,7 @@ export const sellingWords = withLabels({
   ja: {
     title: "GPU時間の販売",
     lead: "リースされていないGPUを販売します。収入はロットの賃料の受取人に支払われます。",
-    connect: "GPU時間を販売するにはGPU事業者のウォレットを接続してください",
+    connect: "シリーズを表示するにはGPU事業者のウォレットを接続してください",
     yours: "販売シリーズ",
     manage: "管理",
     sellable: "保証金で可能な販売額",

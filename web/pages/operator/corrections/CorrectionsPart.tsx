@@ -4,6 +4,7 @@ import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { ReplacedRow } from "../../../../server/protocol/hardware/replacement.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
+import { useIsOlderSystem } from "../../../api/olderSystem.ts";
 import { textOfAmount } from "../../../amount.ts";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { Hint } from "../../../components/Hint.tsx";
@@ -90,6 +91,7 @@ function CorrectForm({ lot, money, onCorrected }: CorrectionsPartProps) {
   const cost = useAmountInput(money.decimalCount, textOfAmount(BigInt(lot.costAssets), money.decimalCount));
   const [day, setDay] = useState(registeredDay);
   const commissionedAt = useDayOf()(day);
+  const isOlderSystem = useIsOlderSystem();
   const hindrance = lot.lienHolder !== null ? words.pledged : lot.leaseId !== null ? words.leased : undefined;
   if (hindrance !== undefined) return <Heading title={words.correctTitle} lead={hindrance} />;
   const isChanged = lot.isRetired || cost.units !== BigInt(lot.costAssets) || day !== registeredDay;
@@ -110,6 +112,9 @@ function CorrectForm({ lot, money, onCorrected }: CorrectionsPartProps) {
     const { takeBondBack } = await import("../../../../server/actions/operator/bonds.ts");
     return await takeBondBack.plan(context, { lot: lotId });
   });
+  const ending = <ActionButton variant="default" action={lot.isRetired ? unbond : retire} />;
+  // A correction registers a new lot, which an older deployment refuses.
+  if (isOlderSystem) return <Group>{ending}</Group>;
   return (
     <Stack gap="xs">
       <Heading title={words.correctTitle} lead={lot.isRetired ? words.againLead : words.correctLead} />
@@ -129,8 +134,7 @@ function CorrectForm({ lot, money, onCorrected }: CorrectionsPartProps) {
           disabled={!isChanged || cost.units === undefined || commissionedAt === undefined}
           action={action}
         />
-        {!lot.isRetired && <ActionButton variant="default" action={retire} />}
-        {lot.isRetired && <ActionButton variant="default" action={unbond} />}
+        {ending}
       </Group>
     </Stack>
   );

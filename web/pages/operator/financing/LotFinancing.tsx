@@ -4,6 +4,7 @@ import type { Advance, Financing } from "../../../../server/schemas/operators.ts
 import { PAYING_STATES } from "../../../../server/protocol/deal.ts";
 import { shownName } from "../../../../server/wording/givenNames.ts";
 import { useApiQuery, useWholeList } from "../../../api/api.tsx";
+import { useIsOlderSystem } from "../../../api/olderSystem.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
@@ -39,6 +40,7 @@ export function LotFinancing({ lot, loans }: { lot: LotDetail; loans: readonly (
     return facility && { asset: facility.asset, unit: facility.assetSymbol, decimalCount: facility.assetDecimalCount };
   };
   const isOwn = useIsOwn();
+  const isOlderSystem = useIsOlderSystem();
   const isFree = lot.lienHolder === null;
   const isOwnLoan = ({ borrower, stage, state }: Advance) =>
     borrower === lot.operator && isOwn(borrower) && stage === "Pledged" && PAYING_STATES.includes(state);
@@ -62,8 +64,9 @@ export function LotFinancing({ lot, loans }: { lot: LotDetail; loans: readonly (
             <FeePart facility={payer} />
           )}
           {partsAt(advances, isFree ? "Offered" : "Pledged")}
-          {(isFree || advances.some((one) => one.stage === "Pledged" && isDrawing(one))) && <LoanPart lot={lot} />}
-          {isFree && !advances.some(isDrawing) && (
+          {((isFree && (!isOlderSystem || advances.some(isDrawing))) ||
+            advances.some((one) => one.stage === "Pledged" && isDrawing(one))) && <LoanPart lot={lot} />}
+          {isFree && !advances.some(isDrawing) && (!isOlderSystem || partsAt(advances, "Open").length > 0) && (
             <Fold title={words.othersTitle} lead={words.othersLead} isSection>
               {partsAt(advances, "Open").length === 0 && (
                 <Empty title={words.noFacilities}>{words.noFacilitiesHint}</Empty>

@@ -9,6 +9,7 @@ import { shownName } from "../../../../server/wording/givenNames.ts";
 import { percentExactText } from "../../../../server/wording/ratios.ts";
 import { useApiQuery, type ListAnswer } from "../../../api/api.tsx";
 import { useCoins } from "../../../api/coins.ts";
+import { useIsOlderSystem } from "../../../api/olderSystem.ts";
 import { Amount } from "../../../components/Amount.tsx";
 import { Glyph } from "../../../components/Glyph.tsx";
 import { Hint } from "../../../components/Hint.tsx";
@@ -109,9 +110,11 @@ function Row({ lot, lender, asset, titles, onOpen }: RowProps) {
   const { lotId, stage, lease, availabilityBps, activeGpuHoursPerMWh } = lot;
   const count = (value: number | string) => countText(value, language);
   const steps = lotStepsOf(lot);
-  const action = nextActionOf(lot, lender, isOwn);
+  // On an older deployment, a lot that no facility holds or lists gets neither a lease nor a loan.
+  const isAtItsEnd = useIsOlderSystem() && lot.lienHolder === null && lender === undefined && steps.reporting === "met";
+  const action = nextActionOf(lot, lender, isOwn && !isAtItsEnd);
 
-  const turn = isOwn ? words.ownTurn : words.operatorTurn;
+  const turn = isAtItsEnd ? "\u00a0" : isOwn ? words.ownTurn : words.operatorTurn;
   const lenderName = lender === undefined ? words.pledged : shownName(lender.name, language);
   const facts: Record<LotStep, string | false> = {
     registered: stage === "Planned" ? words.onOrder : lot.hostCount > 0 && words.hosts(count(lot.hostCount)),

@@ -9,6 +9,7 @@ import { shownName } from "../../../../server/wording/givenNames.ts";
 import { roundedParts } from "../../../../server/wording/shownAmounts.ts";
 import { API_KEY, fetchAnswer } from "../../../api/api.tsx";
 import { useCoins } from "../../../api/coins.ts";
+import { useIsOlderSystem } from "../../../api/olderSystem.ts";
 import { Amount } from "../../../components/Amount.tsx";
 import { Glyph } from "../../../components/Glyph.tsx";
 import { amountText, dateText, percentText } from "../../../format.ts";
@@ -124,10 +125,11 @@ function Owed({ fleet, isOwn, calendars, debts }: MoneyProps & { calendars: Cale
   const words = useWords(vitalWords);
   const { language } = useLanguage();
   const { coinOf } = useCoins();
+  const isOlderSystem = useIsOlderSystem();
   if (fleet.liens.length === 0)
     return (
       <Vital title={words.debt(isOwn)} figure={words.none} scope={words.noPledge}>
-        {isOwn && fleet.rents.length > 0 && (
+        {isOwn && !isOlderSystem && fleet.rents.length > 0 && (
           <Link className="link" href="/operator/financing">
             {words.borrow}
             <Glyph name="arrow" />

@@ -1,6 +1,7 @@
 import { Button } from "@mantine/core";
 import { useState } from "react";
 import { hrefOf, useList } from "../../../api/api.tsx";
+import { useIsOlderSystem } from "../../../api/olderSystem.ts";
 import { Amount } from "../../../components/Amount.tsx";
 import { ListTable } from "../../../components/DataTable.tsx";
 import { Opened } from "../../../components/Opened.tsx";
@@ -24,6 +25,7 @@ interface EventsPartProps {
 /** The events of the programmes, and the form that commits a lot to one. */
 export function EventsPart({ operator, ownSiteIds, money }: EventsPartProps) {
   const words = useWords(powerWords);
+  const isOlderSystem = useIsOlderSystem();
   const query = { operator, limit: 10 };
   const events = useList("/v1/power/events", "before", { query });
   const [chosenId, choose] = useState<string>();
@@ -56,6 +58,7 @@ export function EventsPart({ operator, ownSiteIds, money }: EventsPartProps) {
               title: "",
               cell: ({ eventId, siteId, state }) =>
                 state === "Open" &&
+                !isOlderSystem &&
                 ownSiteIds.includes(siteId) && (
                   <Button size="xs" aria-label={words.commitTitle(eventId)} onClick={() => choose(eventId)}>
                     {words.commit}

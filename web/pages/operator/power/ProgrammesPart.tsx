@@ -3,6 +3,7 @@ import type { Programme } from "../../../../server/schemas/power.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { hrefOf, useList } from "../../../api/api.tsx";
+import { useIsOlderSystem } from "../../../api/olderSystem.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { ListTable } from "../../../components/DataTable.tsx";
@@ -23,10 +24,12 @@ interface ProgrammesPartProps {
 /** The programmes that are offered to sites. A site's operator joins and leaves them here. */
 export function ProgrammesPart({ operator, ownSiteIds, money }: ProgrammesPartProps) {
   const words = useWords(powerWords);
+  const isOlderSystem = useIsOlderSystem();
   const query = { operator };
   const programmes = useList("/v1/power/programmes", "before", { query });
   const buttonOf = (programme: Programme) => {
     const isJoining = !programme.isJoined;
+    if (isJoining && isOlderSystem) return null;
     const title = (isJoining ? words.joinTitle : words.leaveTitle)(programme.programmeId);
     const action = planned(title, (context) => (isJoining ? JOIN : LEAVE).plan(context, { programme }));
     return (

@@ -6,6 +6,7 @@ import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { Bond, NodeRecord } from "../../../../server/schemas/registry.ts";
 import { isUnknown } from "../../../../server/schemas/unknownNode.ts";
 import { askFile, useApiQuery, useList, useWholeList } from "../../../api/api.tsx";
+import { useIsOlderSystem } from "../../../api/olderSystem.ts";
 import { Amount } from "../../../components/Amount.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -35,6 +36,7 @@ export function LotWay({ lotId }: { lotId: string }) {
   const words = useWords(wayWords);
   const { language } = useLanguage();
   const lot = useApiQuery("/v1/lots/:lotId", { params: { lotId } });
+  const isOlderSystem = useIsOlderSystem();
   const bonds = useList("/v1/bonds", "after", { query: { lotId, kind: "lot" } });
   const nodes = useWholeList("/v1/nodes", "after", { query: { lotId, limit: NODES_PER_PAGE } });
   const hosts = nodes.data?.filter(({ isRevoked }) => !isRevoked) ?? [];
@@ -53,10 +55,12 @@ export function LotWay({ lotId }: { lotId: string }) {
         lead={lot.data && words.lead(countText(lot.data.gpuCount, language), lot.data.modelName)}
         actions={
           <>
-            <Button component={Link} href="/operator/register" variant="default">
-              {words.another}
-            </Button>
-            {lot.data?.leaseId === null && !lot.data.isRetired && (
+            {!isOlderSystem && (
+              <Button component={Link} href="/operator/register" variant="default">
+                {words.another}
+              </Button>
+            )}
+            {lot.data?.leaseId === null && !lot.data.isRetired && (!isOlderSystem || lot.data.lienHolder !== null) && (
               <Button component={Link} href="/operator/leases">
                 {words.toLeases}
               </Button>
@@ -95,6 +99,7 @@ function Way({ lot, bond, nodes }: { lot: LotDetail; bond: Bond; nodes: NodeReco
   const money = useMoney();
   const isDemo = useDemo() !== undefined;
   const isOwn = useIsOwn()(lot.operator);
+  const isOlderSystem = useIsOlderSystem();
   const steps = stepsOfLot(lot, bond, nodes);
   const { lotId } = lot;
   return (
@@ -105,7 +110,7 @@ function Way({ lot, bond, nodes }: { lot: LotDetail; bond: Bond; nodes: NodeReco
         </Alert>
       )}
       <StepList steps={steps} />
-      {steps.register === "open" && (
+      {steps.register === "open" && !isOlderSystem && (
         <Section title={words.steps.register}>
           <Text size="sm">
             {words.unpublished} <Link href="/operator/register">{fleet.register}</Link>
