@@ -24,7 +24,7 @@ import { runHere } from "../worlds/commands.ts";
 
 /** A contract without a key. It is the administrator and risk governance. */
 const MULTISIG = new Wallet(id("multisig")).address;
-const CURATOR = new Wallet(id("curator"));
+const RATER = new Wallet(id("rater"));
 /** Holds all other offices. */
 const OFFICER = new Wallet(id(`officer of process ${process.pid}`));
 
@@ -68,7 +68,7 @@ describe("governing by command", function () {
   /** Runs a command with a key, for the address of an account that signs elsewhere, or as a mere reader. */
   function run(who: Wallet | string | undefined, args: readonly string[]) {
     const env: Record<string, string> = who instanceof Wallet ? { RACKBOND_GAS_KEY: `plain:${who.privateKey}` } : {};
-    const from = typeof who === "string" ? ["--from", who] : [];
+    const from = typeof who === "string" ? ["--as", who] : [];
     const url = `http://127.0.0.1:${(node.address() as AddressInfo).port}`;
     return runHere(stage.folder, { RACKBOND_DEPLOYMENT: "deployment.json", ...env }, [
       ...args,
@@ -107,7 +107,7 @@ describe("governing by command", function () {
   before(async () => {
     stage = await startDeployStage();
     await once(node.listen(0, "127.0.0.1"), "listening");
-    for (const account of [DEPLOYER.address, OFFICER.address, CURATOR.address, MULTISIG]) await stage.fund(account, 1n);
+    for (const account of [DEPLOYER.address, OFFICER.address, RATER.address, MULTISIG]) await stage.fund(account, 1n);
     await stage.provider.send("anvil_setCode", [MULTISIG, "0x00"]);
     await stage.provider.send("anvil_impersonateAccount", [MULTISIG]);
     const deployed = await run(DEPLOYER, deployArgs());
@@ -115,7 +115,7 @@ describe("governing by command", function () {
     const seats = Object.fromEntries(OFFICES.map((office) => [office, OFFICER.address]));
     writeFileSync(
       file("seats.json"),
-      JSON.stringify({ ...seats, ADMIN: MULTISIG, RISK: MULTISIG, CURATOR: CURATOR.address }),
+      JSON.stringify({ ...seats, ADMIN: MULTISIG, RISK: MULTISIG, RATER: RATER.address }),
     );
     await govern(DEPLOYER, "handover --seats seats.json");
     handedOver = readFileSync(file("deployment.json"), "utf8");
@@ -134,12 +134,12 @@ describe("governing by command", function () {
   });
 
   it("makes a call without a delay, and refuses what the chain would refuse", async () => {
-    expect(await refusal(DEPLOYER, "call vault.pause")).to.contain("needs the role GUARDIAN");
-    expect(await refusal(OFFICER, "propose vault.pause")).to.contain("has no delay");
-    expect(await govern(OFFICER, "call vault.pause --dry-run")).to.include({ isSent: false });
-    expect(await contracts().vault.isPaused()).to.equal(false);
-    await govern(OFFICER, "call vault.pause");
-    expect(await refusal(OFFICER, "call vault.pause")).to.contain("Vault_Paused");
+    expect(await refusal(DEPLOYER, "call facilities.pause")).to.contain("needs the role GUARDIAN");
+    expect(await refusal(OFFICER, "propose facilities.pause")).to.contain("has no delay");
+    expect(await govern(OFFICER, "call facilities.pause --dry-run")).to.include({ isSent: false });
+    expect(await contracts().facilities.isPaused()).to.equal(false);
+    await govern(OFFICER, "call facilities.pause");
+    expect(await refusal(OFFICER, "call registry.revokeAttestation 1 1")).to.contain("Registry_");
     await stage.fund(OFFICER.address, 0n);
     const dry = await run(OFFICER, ["govern", "call", "facilities.pause", "--dry-run"]);
     expect(dry.out).to.contain("function: pause");
@@ -163,7 +163,7 @@ describe("governing by command", function () {
     expect(await refusal(OFFICER, `propose ${call}`)).to.contain("is proposed already");
     expect(await refusal(OFFICER, `execute ${id}`)).to.contain(`from ${earliest} on`);
     await passDays(2);
-    expect(await refusal(CURATOR, `execute ${id}`)).to.contain(`only ${OFFICER.address}`);
+    expect(await refusal(RATER, `execute ${id}`)).to.contain(`only ${OFFICER.address}`);
     await govern(OFFICER, `execute ${id}`);
     expect(await refusal(OFFICER, `execute ${id}`)).to.contain("is executed");
   });
@@ -171,7 +171,7 @@ describe("governing by command", function () {
   it("lists what is cancelled, expired and open, also beside a proposal that is no call", async () => {
     const propose = async () => (await govern(OFFICER, "propose gate.blockCountry KP true")).calls[0]!.id;
     const id = await propose();
-    expect(await refusal(CURATOR, `cancel ${id}`)).to.contain("AccessManagerUnauthorizedCancel");
+    expect(await refusal(RATER, `cancel ${id}`)).to.contain("AccessManagerUnauthorizedCancel");
     await sendAsMultisig((await govern(MULTISIG, `cancel ${id}`)).transaction);
     await propose();
     await passDays(9);
@@ -248,7 +248,7 @@ describe("governing by command", function () {
   ] as const)
     it(`creates a facility after the hand-over, run by ${who}`, async () => {
       const state = `${payer.address}.json`;
-      const options = ["--vault-cap", "1000", "--state", state, "--json"];
+      const options = ["--state", state, "--json"];
       if (payer === DEPLOYER) options.push("--seats", "seats.json");
       const tooSoon = await run(payer, [...facilityArgs(stage.folder, "2026-01-01"), ...options, "--dry-run"]);
       expect(tooSoon.said).to.contain("is before the end of the issuer's delay");
@@ -264,26 +264,23 @@ describe("governing by command", function () {
         const { toSign, open } = JSON.parse(out) as Printed;
         expect(code).to.equal(open.length > 0 ? 1 : 0);
         for (const { from, safeFile } of toSign)
-          await (from === MULTISIG
-            ? importIntoSafe(safeFile)
-            : govern(from === CURATOR.address ? CURATOR : OFFICER, `send ${safeFile}`));
+          await (from === MULTISIG ? importIntoSafe(safeFile) : govern(OFFICER, `send ${safeFile}`));
         return toSign.length > 0 ? await advance() : [...new Set(open.map(({ step }) => step.split(" ")[0]!))];
       };
       expect(await advance()).to.deep.equal(["curve", "model", "facility"]);
       await passDays(2);
-      expect(await advance()).to.deep.equal(["listing", "access"]);
+      expect(await advance()).to.deep.equal(["access"]);
       await passDays(5);
       expect(await advance()).to.deep.equal([]);
       expect(readdirSync(file(`${payer.address}-to-sign`))).to.deep.equal([]);
 
-      const { facilities, vault, authority, registry } = contracts();
+      const { facilities, authority, registry } = contracts();
       const created = await facilities.queryFilter(facilities.filters.FacilityCreated());
       expect(deployment().facilities.map(({ address }) => address)).to.deep.equal(
         created.map(({ args }) => args.facility),
       );
       expect(created).to.have.length(1);
-      const { address, classTokens } = deployment().facilities[0]!;
-      expect(await vault.capAssets(address)).to.equal(1_000_000_000n);
+      const { classTokens } = deployment().facilities[0]!;
       expect((await registry.models(id("NVIDIA GB200"))).tdpW).to.equal(1200n);
       await govern(OFFICER, `call facility1.class1.setFrozenTokens ${AUDITOR} 1`);
       await govern(OFFICER, "call markets.pauseBorrowing facility1.market0");
@@ -308,7 +305,7 @@ describe("governing by command", function () {
       OUR_URL: stage.chain.url,
       OUR_KEY: OFFICER.privateKey,
     };
-    const on = (name: string, env = {}, args = ["govern", "call", "vault.pause"]) =>
+    const on = (name: string, env = {}, args = ["govern", "call", "facilities.pause"]) =>
       runHere(stage.folder, { ...variables, ...env }, [...args, "--network", name]);
     expect((await on("other")).said).to.contain("is chain 1, but deployment.json names chain 31337");
     expect((await on("default")).said)
@@ -326,6 +323,6 @@ describe("governing by command", function () {
     const deploy = deployArgs("--dry-run", "--deployment", "new.json", "--state", "new-state.json").toSpliced(2, 2);
     expect((await on("ours", {}, deploy)).out).to.contain(`"chainId":31337,"deployer":"${OFFICER.address}"`);
     await on("ours");
-    expect(await contracts().vault.isPaused()).to.equal(true);
+    expect(await contracts().facilities.isPaused()).to.equal(true);
   });
 });

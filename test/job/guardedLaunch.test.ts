@@ -20,7 +20,7 @@ describe("the guarded launch of the guide to a first deal", () => {
   });
   after(() => stage.stop());
 
-  it("shuts out retail investors, the vault and the markets, and leaves the deployer no office", async () => {
+  it("shuts out retail investors and the markets, and leaves the deployer no office", async () => {
     const { folder, chain, provider } = stage;
     await stage.fund(DEPLOYER.address, 1n);
     const seats = { ...Object.fromEntries(OFFICES.map((office) => [office, STAFF])), AUDITOR };
@@ -39,12 +39,12 @@ describe("the guarded launch of the guide to a first deal", () => {
     };
     const { code, out, said } = await runShell(folder, variables, launch.code);
     expect(code, said).to.equal(0);
-    expect(out).to.contain("giveCover: closed").and.contain("plantedFacilities: none");
+    expect(out).to.contain("giveCover: closed");
 
     const { addresses } = readDeployment(join(folder, "deployment.json"));
-    const { gate, vault, authority } = contractsAt(addresses, provider);
+    const { gate, authority } = contractsAt(addresses, provider);
     expect(INVESTOR_CATEGORIES[Number(await gate.minCategory())]).to.equal("Professional");
-    expect([await vault.isPaused(), await gate.isProvider(STAFF)]).to.deep.equal([true, true]);
+    expect(await gate.isProvider(STAFF)).to.equal(true);
     for (const [name, address] of Object.entries(addresses))
       expect(await gate.canReceive(address), name).to.equal(false);
     for (const office of OFFICES)

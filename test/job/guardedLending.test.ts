@@ -2,7 +2,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect } from "chai";
-import { id, type Wallet } from "ethers";
+import type { Wallet } from "ethers";
 
 import { messageOf } from "../../server/base/failure.ts";
 import { governanceOf } from "../../server/cli/govern/authority.ts";
@@ -150,17 +150,6 @@ describe("lending on a guarded deployment", function () {
         await g.run(DEPLOYER, OPENING);
       });
 
-    it("is not opened on markets that do not ask for the role, as those of 0.6.0", async () => {
-      const { markets } = g.deployment().addresses;
-      const asking = id("getTargetFunctionRole(address,bytes4)").slice(2, 10);
-      const code = (await g.stage.provider.getCode(markets)).replaceAll(asking, "00000000");
-      await g.stage.provider.send("anvil_setCode", [markets, code]);
-      expect(await g.refusal(DEPLOYER, OPENING)).to.contain("from version 0.6.0 or earlier");
-      expect(await verified()).to.include({ marketCreation: "open" });
-      const { to, data } = await g.as(DEPLOYER).gate.listHolder.populateTransaction(markets, true);
-      expect(await g.run(staff, `govern decode ${DEPLOYER.address} ${to} ${data}`)).to.contain("Do not sign this");
-    });
-
     it("is not left to an access manager that gives createMarket no role", async () => {
       const { authority, markets } = g.as(DEPLOYER);
       const other = await deployed(new Authority__factory(authority.runner as Wallet).deploy(DEPLOYER));
@@ -217,13 +206,13 @@ describe("lending on a guarded deployment", function () {
     it("refuses the risk manager's proposal of any other market than a tranche A's own", async () => {
       await send(g.as(DEPLOYER).markets.enableLltv(LLTV_WAD));
       await g.handOver();
-      const { vault } = g.deployment().addresses;
+      const { gate } = g.deployment().addresses;
       const cases = {
         "not its tranche's ClassPrice": { oracle: place().prices[1] },
         "a junior tranche": { collateralToken: place().classTokens[1], oracle: place().prices[1] },
-        "no tranche of the deployment file": { collateralToken: vault },
-        "lends another token": { loanToken: vault },
-        "rate model is not": { irm: vault },
+        "no tranche of the deployment file": { collateralToken: gate },
+        "lends another token": { loanToken: gate },
+        "rate model is not": { irm: gate },
         "above 50 %": { lltv: String(LLTV_WAD) },
       };
       for (const [reason, changes] of Object.entries(cases)) {

@@ -70,7 +70,7 @@ export async function startGuardedStage() {
   /** Writes a deal file, and returns the command that creates its facility. */
   const creation = (file: object, lots: string) => {
     writeFileSync(join(folder, "deal.json"), JSON.stringify(file));
-    return `facility --deal deal.json --sponsor ${operator.address} --lots ${lots} --vault-cap 1000000`;
+    return `facility --deal deal.json --sponsor ${operator.address} --lots ${lots}`;
   };
   const handOver = async () => {
     const seats = Object.fromEntries(OFFICES.map((office) => [office, staff.address]));

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect } from "chai";
@@ -248,24 +248,6 @@ describe("what a facility lists", function () {
         const { leases, letting } = dealOf();
         const deal = dealOf({ leases: [{ ...leases[0]!, rent: "9000" }], letting: { ...letting!, minRentBps: 3_601 } });
         expect(await refusal(world.cast.admin, `${lineOf(deal)} --lots ${lotId}`)).to.contain("letting.minRent");
-      });
-
-      it("goes on with a run that version 0.3.0 began before its deal file said purchase", async () => {
-        const { ownership: _ownership, letting: _letting, ...before } = dealOf();
-        const line = `${lineOf(before)} --lots ${lotId}`;
-        const { facility } = await done<{ facility: string }>(world.cast.admin, line);
-        const file = join(world.folder, `${stateCount}.json`);
-        const state = JSON.parse(readFileSync(file, "utf8")) as { options: object };
-        writeFileSync(
-          file,
-          JSON.stringify({ ...state, options: { ...state.options, ownership: undefined }, isComplete: false }),
-        );
-        // That version took the last of two values.
-        const text = JSON.stringify({ ...before, ownership: "purchase" }).replace("{", '{"name":"draft",');
-        writeFileSync(join(world.folder, "deal.json"), text);
-        const resumed = await done<{ facility: string }>(world.cast.admin, line);
-        expect(resumed.facility).to.equal(facility);
-        expect(resumed.said).to.contain("an earlier version began this facility");
       });
 
       it("lets the sponsor draw only on a listed lot, and never the reserve", async () => {

@@ -4,7 +4,7 @@ import { network } from "hardhat";
 import { readDeal } from "../../simulate/deal.ts";
 import { createdIn } from "../../world/facility.ts";
 import type { Builder } from "../../server/deploy/builder.ts";
-import { buildSystem, guardCall, placeNextFaults } from "../../server/deploy/deploy.ts";
+import { buildSystem, guardCall } from "../../server/deploy/deploy.ts";
 import { buildFacility } from "../../server/deploy/facility.ts";
 import { placeAdapter } from "../../server/deploy/feed.ts";
 import { gasRow } from "../../server/deploy/plan.ts";
@@ -49,11 +49,9 @@ describe("gas of a deployment", () => {
       newModels: models,
       modelsWithoutFeed: models,
       classIndexes: [0],
-      vaultCapAssets: 1n,
       created: () => Promise.resolve(createdIn(receipts.get("facility")!)),
     });
     await placeAdapter(builder, addresses.lotFeed!, { lotId: "1", figure: "efficiency", minHourCount: 24 });
-    await placeNextFaults(builder, addresses.faults);
     await builder.call("guard", addresses.authority, guardCall(addresses));
     const rows: Record<string, number> = {};
     for (const [name, { gasUsed }] of receipts) {

@@ -85,6 +85,8 @@ export async function warningsOf(
   const cautions = cautionsOf({
     isOlder: false,
     needsBonds: true,
+    hasWorkout: true,
+    hasOwner: true, // `ownerWarningsOf` says more of that
     listedLotCount: listings.length,
     hasReserve: assetsOf(deal.reserve.initial) > 0n,
     hasLtvCovenant: deal.covenants.maxLtvBps > 0,

@@ -52,7 +52,7 @@ export function execution(ids: readonly string[], flags: SearchFlags): Intent {
       if (proposer !== from)
         throw new Failure(
           "Govern_NotProposer",
-          `only ${proposer} can execute ${id}; use its key, or name it with --from`,
+          `only ${proposer} can execute ${id}; use its key, or name it with --as`,
         );
       const { roleId, delaySec } = await accessOf(governance, from, proposal);
       // The registry records the caller as the auditor, so the access manager must not be in between.

@@ -202,7 +202,7 @@ export async function review(
   );
   const warnings = [
     ...[...crowded, ...shared.flat(), ...vouched].map(({ en }) => en),
-    ...(await markdownWarnings(governance, from, acts)),
+    ...(await markdownWarnings(governance, acts)),
   ];
   for (const act of acts.filter(({ verb }) => verb !== "cancel"))
     warnings.push(...(await lendingCallWarnings(governance, act)));

@@ -3,7 +3,6 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 import { AbiCoder, encodeBytes32String, id, keccak256, type Wallet } from "ethers";
-import { strFromU8, unzipSync } from "fflate";
 
 import { reviewOf } from "../../../server/actions/operator/drafts.ts";
 import { readDeployment } from "../../../server/cli/commandContext.ts";
@@ -31,12 +30,11 @@ import {
   runHour,
   startRunning,
   startWorld,
-  statusOf,
   type Page,
   type RunningWorld,
 } from "../../worlds/withProgram.ts";
 
-// One story: a facility, a market and a vault in yen with 18 decimals, beside the world's own in dollars. The yen token
+// One story: a facility and a market in yen with 18 decimals, beside the world's own in dollars. The yen token
 // has the symbol MOCK. A dollar is 160 yen, so the lot of 100,000 dollars costs 16,000,000 yen.
 
 const YEN = 10n ** 18n;
@@ -144,9 +142,8 @@ describe("yen beside dollars", () => {
     facility = address;
   }
 
-  it("the guide lists the yen, publishes a rate and deploys a vault", async () => {
+  it("the guide lists the yen and publishes a rate", async () => {
     const { admin } = world.cast;
-    expect(await refused(admin, "deploy vault --currency JPY")).to.include("have the risk manager list yours");
     expect(await refused(admin, "govern list-currency JPY $TOKEN")).to.include("needs each of --feed");
     expect(await refused(admin, "govern publish-rate SOFR --rate 0.04")).to.include("such as 4.25%");
     const { code, said } = await shell(admin, /## Currencies.*?```sh\n(.*?)```/s.exec(GUIDE)![1]!);
@@ -167,22 +164,14 @@ describe("yen beside dollars", () => {
       rateRay: String(160n * 10n ** 39n),
       baseRateBps: 125,
     });
-    expect(await refused(admin, "deploy vault --currency JPY --state again.json")).to.include("has a vault in JPY");
   });
 
-  it("subscriptions, deposits and their refusals are in yen", async () => {
+  it("subscriptions and their refusals are in yen", async () => {
     await addFacility();
     await done(alice, "invest subscribe --class TKA --amount 9000000");
     expect(await refused(bob, "invest subscribe --class TKA --amount 2000000")).to.include("Only 1,000,000 MOCK");
-    const deposit = await json<{ decimals: object }>(alice, "invest deposit --currency jpy --amount 3000000");
-    expect(deposit.decimals).to.deep.equal({ assets: 18, shares: 18, vaultShares: 24 });
-    expect(await refused(alice, "invest deposit --currency EUR --amount 1")).to.include("USD, JPY");
-    const { admin, operator, sponsor } = world.cast;
-    expect(await done(admin, `govern call vaultJPY.list facility2 0 ${2_000_000n * YEN}`)).to.include(
-      "(2000000.0 tokens)",
-    );
-    await send(as(admin).valuation.appraise(facility, []));
-    await done(admin, `govern call vaultJPY.subscribe facility2.class0 ${1_000_000n * YEN}`);
+    const { operator, sponsor } = world.cast;
+    await done(bob, "invest subscribe --class TKA --amount 1000000");
     await done(bob, "invest subscribe --class TKR --amount 5000000");
     await send(as(sponsor).facility(facility).startFunding());
     await send(as(operator).registry.offerLien(LOT_ID, facility));
@@ -194,24 +183,12 @@ describe("yen beside dollars", () => {
     await send(as(sponsor).facility(facility).startPerforming());
   });
 
-  it("a server that learns of the vault late reads its events, and keeps the currencies apart", async () => {
+  it("a server that learns of the facility late reads its events, and keeps the currencies apart", async () => {
     await program.follow();
     await program.stop();
     program = await start();
-    const { vault, otherVaults, wealth } = await json<Portfolio>(alice, "invest portfolio --api $API");
-    expect(vault).to.equal(null);
-    expect(otherVaults![0]).to.include({ symbol: "RBI-JPY", costAssets: String(3_000_000n * YEN) });
-    expect(wealth.map((one) => [one.assetSymbol, one.vaultAssets === "0"])).to.deep.equal([
-      ["tUSD", true],
-      ["MOCK", false],
-    ]);
-    expect(await done(alice, "invest vault --currency JPY --api $API")).to.include("2,000,000.00 MOCK in cash");
-    expect(await statusOf(program, "/v1/vault?currency=EUR")).to.equal(404);
-    const workbook = await fetch(`${program.apiUrl}/v1/vault/holdings?currency=JPY&format=xlsx`);
-    const parts = Object.values(unzipSync(new Uint8Array(await workbook.arrayBuffer())));
-    expect(parts.map((part) => strFromU8(part)).join())
-      .to.include("MOCK")
-      .and.include("<v>1000000</v>");
+    const { wealth } = await json<Portfolio>(alice, "invest portfolio --api $API");
+    expect(wealth.map(({ assetSymbol }) => assetSymbol)).to.deep.equal(["tUSD", "MOCK"]);
   });
 
   it("a lease on the pledged lot is in yen, and follows the index that the keeper converts", async () => {
@@ -276,7 +253,6 @@ describe("yen beside dollars", () => {
       facility: 15_000_000n,
       leases: 70_000n,
       markets: 500_000n,
-      vault: 2_000_000n,
     });
     for (const one of reserves) expect(one.balanceAssets, one.kind).to.equal(one.bookedAssets);
   });
@@ -292,15 +268,9 @@ describe("yen beside dollars", () => {
     expect(later, later).to.include("no usable price");
   });
 
-  it("the keeper serves the yen vault's queue, and the exit finds all that is in yen", async () => {
-    await done(alice, "invest redeem --currency JPY --shares 1000");
-    expect(await listed("/v1/vault/requests?currency=JPY")).to.have.length(1);
-    expect(await listed("/v1/vault/requests")).to.have.length(0);
-    await pass(HOUR_SEC);
-    expect(await keep()).to.include("request 1 in JPY");
+  it("the exit finds all that is in yen", async () => {
     const holdings = await done(alice, `exit show --account ${alice.address}`);
     expect(holdings).to.include("shares of Tokyo Senior A: 8,899,000.00").and.include("shares of Rackbond One");
-    expect(holdings).to.match(/vault, shares, at their last value: \d,\d{3},\d{3}\.\d\d MOCK/);
   });
 
   it("the keeper fixes a new rate once a day, and a lot's book value follows it", async () => {
@@ -313,7 +283,7 @@ describe("yen beside dollars", () => {
     expect(BigInt(lot!.bookAssets)).to.equal((await as(alice).valuation.bookAssets(LOT_ID)) * 200n * 10n ** 12n);
   });
 
-  it("after the hand-over, a currency and its vault wait for the offices' delays", async () => {
+  it("after the hand-over, a currency waits for the risk manager's delay", async () => {
     const { admin, auditor: holder } = world.cast;
     const signer = admin.connect(world.provider);
     const euro = await (await deployed(new MockCoin__factory(signer).deploy(6))).getAddress();
@@ -329,18 +299,9 @@ describe("yen beside dollars", () => {
     expect(calls[0]).to.include({ action: "propose", role: "RISK", delay: "2 days" });
     await pass(2 * DAY_SEC);
     await done(holder, `govern execute ${calls[0]!.id}`);
-    const deploying = "deploy vault --currency EUR --state euro.json";
-    expect(await json(holder, deploying)).to.include({ isComplete: false });
-    await pass(5 * DAY_SEC);
-    expect(await json(holder, deploying)).to.include({ isComplete: true });
-    await done(holder, "govern call vaultEUR.pause");
-    const { addresses, vaults, ...rest } = readDeployment(file());
-    const wrong = {
-      addresses: { ...addresses, currencies: feed },
-      vaults: vaults!.map((one) => ({ ...one, asset: euro })),
-    };
-    writeFileSync(file(), JSON.stringify({ ...rest, ...wrong }));
+    const { addresses, ...rest } = readDeployment(file());
+    writeFileSync(file(), JSON.stringify({ ...rest, addresses: { ...addresses, currencies: feed } }));
     const { out } = await shell(holder, "rackbond deploy verify --json");
-    expect((JSON.parse(out) as { differing: string[] }).differing).to.have.members(["currencies", "vault JPY"]);
+    expect((JSON.parse(out) as { differing: string[] }).differing).to.have.members(["currencies"]);
   });
 });

@@ -24,7 +24,7 @@ import {
   type DeployStage,
 } from "../../worlds/deploying.ts";
 
-const [STEP_COUNT, CONTRACT_COUNT] = [62, 49];
+const [STEP_COUNT, CONTRACT_COUNT] = [57, 46];
 /** A contract that returns 5 to every call, as a token with five decimals does. */
 const RETURNS_FIVE = "0x600560005260206000f3";
 
@@ -100,7 +100,7 @@ describe("rackbond deploy", function () {
     );
     expect(said).to.contain("which is not included").and.contain("admits retail investors");
     expect(result["minCategory"]).to.equal("Retail");
-    expect(said).to.contain("lending, the vault, spot sales, auctions and power stay open");
+    expect(said).to.contain("lending, spot sales, auctions and power stay open");
     expect(existsSync(file("rackbond-deployment.json"))).to.equal(false);
   });
 
@@ -157,12 +157,11 @@ describe("rackbond deploy", function () {
     // The authority's code stands in for a registry of another version.
     const [first] = state.steps;
     const steps = state.steps.map((step) => (step.name === "registry" ? { ...step, raw: first!.raw } : step));
-    const deploymentId = state.deploymentId.slice("v2-".length);
-    writeFileSync(file("other.json"), JSON.stringify({ ...state, deploymentId, steps, isComplete: false }));
+    writeFileSync(file("other.json"), JSON.stringify({ ...state, steps, isComplete: false }));
     const { code, said } = await stage.run(deployArgs("--state", "other.json", "--deployment", "again.json"));
     expect([code, said.includes("Another version began")], said).to.deep.equal([0, true]);
     const again = parseDeployment(JSON.parse(readFileSync(file("again.json"), "utf8")));
-    expect(again.id, "an id that the other version refuses").to.equal(`v2-${deploymentId}`);
+    expect(again.id).to.equal(state.deploymentId);
     expect(Object.values(again.addresses)).not.to.include(deployment().addresses.authority);
     expect(await contractsAt(again.addresses, stage.provider).leases.factory()).to.equal(again.addresses.facilities);
   });
@@ -182,14 +181,7 @@ describe("rackbond deploy", function () {
     writeFileSync(past, readFileSync(deal, "utf8").replace('"2026-01-01"', '"2025-12-01"'));
     const payees = `${AUDITOR},${DEPLOYER.address}`;
     const args = (dealFile: string) =>
-      ["deploy", "facility", "--deal", dealFile, "--sponsor", AUDITOR].concat(
-        "--payees",
-        payees,
-        "--add-classes",
-        "A",
-        "--vault-cap",
-        "1000000",
-      );
+      ["deploy", "facility", "--deal", dealFile, "--sponsor", AUDITOR].concat("--payees", payees, "--add-classes", "A");
     const state = ["--state", "facility.json"];
     expect(await refusalOf(args(past), "facility.json")).to.contain("begins on 2025-12-01, which has passed");
     const { code, said, result } = await stage.run([...args(deal), ...state, "--json"]);
@@ -272,7 +264,7 @@ describe("rackbond deploy", function () {
     const { said } = await stage.run(["govern", "grant", "SELLER", DEPLOYER.address, "--dry-run", "--json"]);
     expect(said).to.contain("asks nobody for the role SELLER");
     const { result } = await stage.run(["deploy", "verify", "--json"]);
-    expect(Object.values(result["modules"] as object)).to.deep.equal(Array<string>(6).fill("open"));
+    expect(Object.values(result["modules"] as object)).to.deep.equal(Array<string>(5).fill("open"));
     expect(result["underbondedOracles"], "no oracle has posted its bond").to.have.length(4);
   });
 
@@ -286,6 +278,8 @@ describe("rackbond deploy", function () {
     expect(await refusalOf(handOver(others))).to.contain("ADMIN has no valid address");
     expect(await refusalOf(handOver({ ...seats, RISK: DEPLOYER.address }))).to.contain("RISK is the deployer itself");
     expect(await refusalOf(handOver({ ...seats, AGENT: "nobody" }))).to.contain("AGENT has no valid address");
+    expect(await refusalOf(handOver({ ...seats, CURATOR: AUDITOR }))).to.contain("remove CURATOR from the file");
+    expect(await refusalOf(["govern", "grant", "LIMITER", AUDITOR], "govern.json")).to.contain("is a role of a vault");
     const { code, said } = await stage.run([...handOver(seats), "--json"]);
     expect(code, said).to.equal(0);
     const { authority } = contractsAt(deployment().addresses, stage.provider);

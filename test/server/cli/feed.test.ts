@@ -11,7 +11,7 @@ import { FigureFeed__factory } from "../../../types/factories/valuation/FigureFe
 import { runHere } from "../../worlds/commands.ts";
 import { HOUR_SEC, START_AT, advanceTo, runHour, startRunning, startWorld } from "../../worlds/withProgram.ts";
 
-// One story: a deployment without the feed gets it, and an outsider adds adapters.
+// One story: an outsider adds adapters, and the keeper fills the feed.
 
 describe("the telemetry feed on the command line", () => {
   let world: Awaited<ReturnType<typeof startWorld>>;
@@ -43,8 +43,7 @@ describe("the telemetry feed on the command line", () => {
   before(async () => {
     // The telemetry begins two hours before a midnight.
     world = await startWorld({ startEpoch: BigInt((START_AT + DAY_SEC) / HOUR_SEC - 2) });
-    const { lotFeed: _, ...addresses } = world.deployment.addresses;
-    writeFileSync(file(), JSON.stringify({ ...world.deployment, addresses }));
+    writeFileSync(file(), JSON.stringify(world.deployment));
     await advanceTo(world.provider, START_AT + DAY_SEC - 2 * HOUR_SEC);
     const program = await startRunning(world, join(world.folder, "data"));
     for (let hour = 0; hour < 2; hour++) await runHour(world, program);
@@ -53,21 +52,13 @@ describe("the telemetry feed on the command line", () => {
   });
   after(() => world.stop());
 
-  it("has no adapter and no keeper's duty before it is added", async () => {
-    expect(await refused("deploy adapter --lot 1 --figure pue")).to.include("rackbond deploy feed");
-    expect((await done("keeper --dry-run")).out).not.to.include("the feed");
-  });
-
-  it("is added by an account without a role, once", async () => {
-    const before = await nonce();
-    await done("deploy feed --dry-run");
-    expect(readDeployment(file()).addresses.lotFeed).to.equal(undefined);
-    const { out } = await done("deploy feed");
-    const { addresses, ...rest } = readDeployment(file());
-    expect(out).to.equal(`lotFeed: ${addresses.lotFeed!}\n`);
-    expect({ ...rest, addresses: world.deployment.addresses }).to.deep.equal(world.deployment);
-    expect((await done("deploy feed")).out).to.equal(out);
-    expect(await nonce()).to.equal(before + 1);
+  it("has no adapter and no keeper's duty in a deployment without it", async () => {
+    const { lotFeed: _, ...addresses } = world.deployment.addresses;
+    writeFileSync(join(world.folder, "without.json"), JSON.stringify({ ...world.deployment, addresses }));
+    expect(await refused("deploy adapter --lot 1 --figure pue --deployment without.json")).to.include(
+      "has no telemetry feed",
+    );
+    expect((await done("keeper --dry-run --deployment without.json")).out).not.to.include("the feed");
   });
 
   it("gets an adapter that says why it has no answer yet", async () => {

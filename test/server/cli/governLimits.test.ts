@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { expect } from "chai";
-import { ZeroAddress, ZeroHash, id } from "ethers";
+import { ZeroHash, id, type Interface } from "ethers";
 
 import { messageOf } from "../../../server/base/failure.ts";
 import {
@@ -24,21 +24,23 @@ import { markdownWarnings } from "../../../server/cli/govern/markdown.ts";
 import { renunciation, seating } from "../../../server/cli/govern/offices.ts";
 import { cancellation, execution } from "../../../server/cli/govern/proposals.ts";
 import { listing, listingPublisher, percentIn, publishing } from "../../../server/cli/govern/rates.ts";
-import { rehearse, review, simulate } from "../../../server/cli/govern/review.ts";
+import { rehearse, simulate } from "../../../server/cli/govern/review.ts";
 import { demandReplaceable, readSafeFile } from "../../../server/cli/govern/safeFile.ts";
 import { actsOf, authorityCallOf, cancelling, proposing, together } from "../../../server/cli/govern/transactions.ts";
 import { assign } from "../../../server/cli/govern/turns.ts";
 import { typedCall } from "../../../server/cli/govern/typedCall.ts";
-import { vaultPurchaseWarnings } from "../../../server/cli/govern/vaultPurchase.ts";
 import { MARKET_CREATION, ROLES } from "../../../server/deploy/governance.ts";
 import { GUARDED_LLTV_WAD, LLTV_WAD } from "../../../server/deploy/parameters.ts";
-import { INTERFACES } from "../../../server/protocol/contracts.ts";
+import { INTERFACES, releasedInterfaces } from "../../../server/protocol/contracts.ts";
+import { OWNERLESS_CREATIONS } from "../../../server/protocol/permits.ts";
 import {
   DAY,
   DEPLOYMENT,
   LACKING,
   MARKET,
   NOW,
+  OLDER_DEPLOYMENT,
+  argumentsOf,
   at,
   by,
   casesOf,
@@ -285,7 +287,7 @@ describe("the limits of rackbond govern", () => {
   describe("for guarded lending", () => {
     const enabled = (...lltvs: bigint[]) => ({ "markets.isLltvEnabled": (lltv: bigint) => lltvs.includes(lltv) });
     const open = { "authority.getTargetFunctionRole": ADMIN };
-    const older = { "markets.code": "0x00" };
+    const older = { deployment: OLDER_DEPLOYMENT, "markets.code": "0x00" };
     const checkGuarded = casesOf(USUAL, (chain) => isGuarded(governanceOf(chain)));
     checkGuarded("knows it by the lower LLTV alone", { ...enabled(GUARDED_LLTV_WAD), ...open }, "true");
     checkGuarded("knows it by a closed factory beside both LLTVs", enabled(GUARDED_LLTV_WAD, LLTV_WAD), "true");
@@ -295,12 +297,6 @@ describe("the limits of rackbond govern", () => {
       "false",
     );
     checkGuarded("does not by a closed factory alone", enabled(LLTV_WAD), "false");
-    checkGuarded("does so for older markets", { ...enabled(LLTV_WAD), ...older }, "true");
-    checkGuarded(
-      "does not for older markets with an open factory",
-      { ...enabled(LLTV_WAD), ...older, ...open },
-      "false",
-    );
 
     const ROLE_OF = "getTargetFunctionRole(address,bytes4)";
     const created = (marketId: string, changes = {}) => [
@@ -415,32 +411,32 @@ describe("the limits of rackbond govern", () => {
     );
   });
 
-  describe("for a vault's purchase from a facility that may have planted leases", () => {
-    const usual = {
-      ...USUAL,
-      "senior.facility": at("facility"),
-      "facilities.isFacility": true,
-      "leases.wasAssignedTo": LACKING,
-    };
-    const terms = { shares: 1n, assets: 1n, maxAccruedAssets: 0n, maxFeeBps: 0n, expiresAt: 0n, nonce: 0n };
-    const order = { ...terms, maker: ME, taker: ZeroAddress, shareToken: at("senior"), asset: at("asset") };
-    const filling = (name: "buy" | "sell") => {
-      const { inputs } = INTERFACES.vault.getFunction(name);
-      const args = [{ ...order, isSell: name === "buy", salt: ZeroHash }, "0x", ...inputs.slice(2).map(() => 1n)];
-      return { call: { to: at("vault"), data: INTERFACES.vault.encodeFunctionData(name as never, args as never) } };
-    };
-    const subscription = typed(`vault.subscribe ${at("senior")} 1`);
-    const check = casesOf({ ...usual, call: subscription }, async (chain) => {
-      return (await vaultPurchaseWarnings(governanceOf(chain), chain.answers["call"] as OfficeCall)).length;
+  describe("for an older deployment", () => {
+    const usual = { ...USUAL, deployment: OLDER_DEPLOYMENT, "senior.balanceOf": 0n, "equity.balanceOf": 0n };
+    const check = casesOf(usual, async (chain) => {
+      await simulate(governanceOf(chain), ME, chain.answers["call"] as OfficeCall);
+      return "passes";
     });
-    check("warns of a subscription", {}, "1");
-    check("warns of a purchase from an order", filling("buy"), "1");
-    check("does not of a sale", filling("sell"), "0");
-    check("does not of another contract's call", { call: { ...subscription, to: at("gate") } }, "0");
-    check("does not if the leases are in order", { "leases.wasAssignedTo": undefined }, "0");
-    casesOf(usual, async (chain) => {
-      await quietly(chain, () => review(governanceOf(chain), ME, subscription, false));
-    })("prints that warning before the call is signed", {}, /^Warning: .*lease/);
+    const calling = (name: "facilities" | "vault", method: string) => {
+      const code: Interface = releasedInterfaces()[name];
+      return { to: at(name), data: code.encodeFunctionData(method, argumentsOf(code.getFunction(method)!.inputs)) };
+    };
+    for (const method of [...OWNERLESS_CREATIONS, "createWithOwnership"])
+      check(`refuses ${method}`, { call: calling("facilities", method) }, "Deployment_NoNewBusiness");
+    const purchase = calling("vault", "buy");
+    check("refuses a vault's purchase", { call: purchase }, "Deployment_NoNewBusiness");
+    check(
+      "refuses its proposal",
+      { ...delayed(1n), call: proposing(governance, purchase) },
+      "Deployment_NoNewBusiness",
+    );
+    check("lets that be cancelled", { call: cancelling(governance, ME, purchase) }, "passes");
+    check("lets a vault sell", { call: calling("vault", "sell") }, "passes");
+    check("ends a pause of draws", { call: calling("facilities", "resume") }, "passes");
+    const call = typed("gate.listHolder markets true");
+    check("refuses to list the markets", { call }, "Deployment_NoNewBusiness");
+    check("lists them again while they hold shares", { call, "senior.balanceOf": 1n }, "passes");
+    check("lists another contract", { call: typed(`gate.listHolder ${at("custodian")} true`) }, "passes");
   });
 
   describe("for a proposal that lowers values", () => {
@@ -452,16 +448,10 @@ describe("the limits of rackbond govern", () => {
       "valuation.spreadBps": 5n,
       "valuation.evidenceHaircutBps": 5n,
       "valuation.receivablesHaircutBps": 5n,
-      "vault.totalSupply()": 1n,
-      "vault.suspendedUntilAt()": 0n,
     };
     const KNOWN = {
       lower: /can lower values/,
-      suspend: /suspend` first/,
-      late: /needs an earlier time/,
-      covered: /Execute the proposal before/,
-      resting: /does not cover the delay/,
-      older: /cannot be suspended/,
+      suspend: /vault.suspend/,
       withdrawn: /Without a rating/,
     };
     const calling = (name: string, ...args: unknown[]) => ({
@@ -470,16 +460,12 @@ describe("the limits of rackbond govern", () => {
     const rating = (asOfAt: bigint, maxAgeSec: bigint, bucket: bigint) =>
       calling("rate", ME, [asOfAt, maxAgeSec, bucket]);
     const check = casesOf({ ...usual, ...rating(10n, 10n, 3n) }, async (chain) => {
-      const {
-        call,
-        wishedAt = 0n,
-        isDirect,
-      } = chain.answers as { call: OfficeCall; wishedAt?: bigint; isDirect?: true };
-      const acts = actsOf(governance, isDirect ? call : proposing(governance, call, Number(wishedAt)));
-      const warnings = await markdownWarnings(governanceOf(chain), ME, acts);
+      const { call, isDirect } = chain.answers as { call: OfficeCall; isDirect?: true };
+      const acts = actsOf(governance, isDirect ? call : proposing(governance, call));
+      const warnings = await markdownWarnings(governanceOf(chain), acts);
       return outlineOf({ warnings: warnings.map((en) => ({ en, ja: "" })) }, KNOWN);
     });
-    const WARNED = "lower, suspend";
+    const WARNED = "lower";
     check("warns of a worse rating", {}, WARNED);
     check("says nothing when that is executed", { isDirect: true }, "");
     check("says nothing of the same rating", rating(10n, 10n, 2n), "");
@@ -522,15 +508,7 @@ describe("the limits of rackbond govern", () => {
     check("warns of a currency's higher base rate", baseRate("0x4a5059", 4n), WARNED);
     check("says nothing of the same one", baseRate("0x4a5059", 5n), "");
     check("says nothing of a new currency", baseRate("0x000000", 0n), "");
-    const suspended = (untilAt: bigint) => ({ "vault.suspendedUntilAt()": untilAt });
-    check("names no empty vault", { "vault.totalSupply()": 0n }, "lower");
-    check("names a vault that cannot be suspended", { "vault.suspendedUntilAt()": LACKING }, "lower, older");
-    check("names a suspension that outlasts the delay", suspended(NOW + DAY + 1n), "lower, covered");
-    check("names one that does not", suspended(NOW + DAY), "lower, resting");
-    check("asks for a new one three days after the last", suspended(NOW - 3n * DAY), WARNED);
-    check("does not before", suspended(NOW - 3n * DAY + 1n), "lower, resting");
-    check("names a time that no suspension reaches", { wishedAt: NOW + 3n * DAY }, `${WARNED}, late`);
-    check("takes one a second earlier", { wishedAt: NOW + 3n * DAY - 1n }, WARNED);
+    check("names an older deployment's vault", { deployment: OLDER_DEPLOYMENT }, "lower, suspend");
   });
 
   describe("for rates and currencies", () => {

@@ -57,7 +57,7 @@ for (const isOlder of [false, true])
       send(as(world.cast.admin).authority.grantRole(ROLES[role].roleId, key, sec));
 
     before(async () => {
-      world = await startWorld({ isOlder });
+      world = await startWorld(isOlder ? { release: "0.9.0" } : {});
       writeFileSync(join(world.folder, "deployment.json"), JSON.stringify(world.deployment));
       const program = await startRunning(world, join(world.folder, "program"));
       for (let hour = 0; hour < 3; hour++) await runHour(world, program);
@@ -94,7 +94,7 @@ for (const isOlder of [false, true])
           `call ${appointment()} --as ${world.cast.admin.address}`,
         );
         expect([done, [...calls, ...bondChecks].flatMap(({ warning }) => warning ?? [])]).to.deep.equal([CHECKED, []]);
-        expect(said).to.match(isOlder ? /^Warning: With this deployment's Faults.*\n$/ : /^$/);
+        expect(said).to.equal("");
         const ask = () =>
           answerOrRefusal(world.provider.call({ to: transaction.to, data: transaction.data, from: world.cast.admin }));
         expect(await ask()).to.be.a("string");

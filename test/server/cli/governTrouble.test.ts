@@ -32,7 +32,7 @@ describe("governing a deal in trouble", function () {
       ["govern", ...line.split(" "), "--json"],
     );
   const prepare = (office: Office, line: string) =>
-    govern(`${line} --from ${world.cast.offices[office].address} --safe-file safe.json`);
+    govern(`${line} --as ${world.cast.offices[office].address} --safe-file safe.json`);
   /** Sends the transaction of a Safe file from the office's account, and returns the call as it was shown. */
   async function bySafe(office: Office, line: string) {
     const { code, said, out } = await prepare(office, line);
@@ -90,7 +90,7 @@ describe("governing a deal in trouble", function () {
     expect(Number(untilAt)).to.equal((await headAt(world.provider)) + 30 * DAY_SEC);
   });
 
-  it("asks for a suspension before each kind of markdown, and before no other change", async () => {
+  it("names the guardian's pause before each kind of markdown, and before no other change", async () => {
     await handOver();
     const nowAt = await headAt(world.provider);
     const modelId = id(world.fleet[0]!.model.name);
@@ -115,25 +115,14 @@ describe("governing a deal in trouble", function () {
     ] as const) {
       const { code, said } = await prepare(call.startsWith("rate") ? "RATER" : "RISK", `propose valuation.${call}`);
       expect(code, said).to.equal(0);
-      expect(said.includes("`rackbond govern call vault.suspend` first"), call).to.equal(isAsked);
+      expect(said.includes("markets.pauseBorrowing"), call).to.equal(isAsked);
       const { description } = readBatchFile(join(world.folder, "safe.json"), world.deployment.chainId);
       expect(description)
         .to.contain("action: propose")
         .and.match(/Checked at block \d+/);
-      expect(description!.includes("vault.suspend` first"), call).to.equal(isAsked);
+      expect(description!.includes("markets.pauseBorrowing"), call).to.equal(isAsked);
       expect(said.includes("not to end the doubt"), call).to.equal(call === rating(0, 1));
     }
-  });
-
-  it("says whether a suspension covers the delay of a markdown", async () => {
-    await handOver();
-    const advice = async () => (await prepare("RISK", `propose valuation.setDiscount 500 ${SPREAD_BPS.join()}`)).said;
-    await bySafe("GUARDIAN", "call vault.suspend");
-    expect(await advice())
-      .to.contain("Execute the proposal before")
-      .and.contain("markets.pauseBorrowing");
-    await passDays(1);
-    expect(await advice()).to.contain("does not cover the delay");
   });
 
   it("unwinds only while the sponsor holds all shares frozen, and says who gets the lots", async () => {
@@ -142,7 +131,7 @@ describe("governing a deal in trouble", function () {
     expect((await govern("call facility1.unwind", admin)).said).to.contain("others than its sponsor hold");
     await presentCredential(world, own, sponsor.address, await headAt(world.provider));
     for (const token of place().classTokens.map((address) => own.classToken(address)))
-      for (const holder of [...investors, equity, world.deployment.addresses.vault]) {
+      for (const holder of [...investors, equity]) {
         const shares = await token.balanceOf(holder);
         if (shares > 0n) await send(token.forcedTransfer(holder, sponsor, shares));
       }
@@ -186,13 +175,5 @@ describe("governing a deal in trouble", function () {
     await passDays(2);
     await bySafe("RISK", `execute ${proposal.id}`);
     expect(await registry.queryFilter(registry.filters.RootStruck())).to.have.length(1);
-  });
-
-  it("names the cause if a contract is too old for a function", async () => {
-    // This code reverts without a reason, as a contract does for a function that it lacks.
-    for (const address of [place().address, world.deployment.addresses.vault])
-      await world.provider.send("anvil_setCode", [address, "0x60006000fd"]);
-    for (const call of ["facility1.standstill 60", "facility1.unwind", "vault.suspend"])
-      expect((await govern(`call ${call}`, world.cast.admin)).said).to.contain("is from before version 0.4.0");
   });
 });

@@ -2,11 +2,13 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect } from "chai";
+import { id } from "ethers";
 
 import { buildApp } from "../../../server/api/app.ts";
 import { messageOf } from "../../../server/base/failure.ts";
 import { readJsonFile } from "../../../server/base/jsonFile.ts";
 import { namedContracts } from "../../../server/cli/govern/names.ts";
+import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { parseDeployment, type Deployment } from "../../../server/protocol/deployment.ts";
 import { FEED_FIGURES } from "../../../server/protocol/telemetry/feed.ts";
 import { runHere } from "../../worlds/commands.ts";
@@ -56,26 +58,29 @@ describe("a deployment file with the fields of a later version", function () {
   });
 
   it("keeps them when a command adds to it, and serves the exit", async () => {
-    const { lotFeed: _, ...addresses } = site.deployment.addresses;
-    const before = withLaterFields({ ...site.deployment, addresses });
+    const before = withLaterFields(site.deployment);
     const file = join(site.folder, "deployment.json");
     writeFileSync(file, JSON.stringify(before));
     const { admin } = site.cast;
+    const { registry } = contractsAt(before.addresses, admin.connect(site.provider));
+    await send(registry.addModel("H100", 700));
+    await send(registry.registerSite("0x5553", id("Texas")));
+    await send(registry.registerLot(1, id("H100"), 8, 1, 1, id("root")));
     const variables = {
       RACKBOND_DEPLOYMENT: file,
       RACKBOND_RPC_URL: site.chain.url,
       RACKBOND_GAS_KEY: `plain:${admin.privateKey}`,
     };
     for (const args of [
-      ["deploy", "feed"],
+      ["deploy", "adapter", "--lot", "1", "--figure", "pue"],
       ["exit", "show", "--account", admin.address],
     ]) {
       const { code, said } = await runHere(site.folder, variables, args);
       expect(code, said).to.equal(0);
     }
     const after = readJsonFile(file) as Deployment;
-    expect(after.addresses.lotFeed).to.be.a("string");
-    expect(after).to.deep.equal({ ...before, addresses: { ...before.addresses, lotFeed: after.addresses.lotFeed } });
+    expect(after.figureFeeds).to.have.length(1);
+    expect(after).to.deep.equal({ ...before, figureFeeds: after.figureFeeds });
   });
 
   it("is refused with the name of a required field that is misspelt", () => {
