@@ -11,7 +11,7 @@ export type AskOracle = (oracle: string, path: string) => Promise<{ readonly sta
 
 /**
  * The middle one of the numbers that the oracles name, which lies between two honest answers, with the hash that most
- * of them have for it. An oracle of an older release cannot be asked for a number, and votes only with what it named.
+ * of them have for it.
  */
 export async function recentBlock(oracles: readonly string[], ask: AskOracle): Promise<EvidenceBlock> {
   const schema = Compile(EvidenceBlockSchema);

@@ -11,10 +11,9 @@ import {
   type ReadingLeaf,
 } from "../protocol/telemetry/leaf.ts";
 import { unpackMeter } from "../protocol/telemetry/meter.ts";
-import { isSealed } from "../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { reportCall, reportFrom, type Report, type ReportCall } from "../protocol/telemetry/report.ts";
-import { KNOWN_EPOCHS, checkDevice } from "../protocol/telemetry/rules.ts";
+import { checkDevice } from "../protocol/telemetry/rules.ts";
 import { buildTree, proofOf, rootOf, type Tree } from "../protocol/telemetry/tree.ts";
 import { EPOCH_SEC } from "../protocol/units.ts";
 
@@ -71,10 +70,6 @@ export type FaultProof = {
   | { readonly verb: "proveTwoReports"; readonly args: [ConfigCall, StatementCall, StatementCall] }
   | { readonly verb: "proveFalseLeaf"; readonly args: [ConfigCall, StatementCall, LeafCall] }
   | { readonly verb: "proveDoubled"; readonly args: [ConfigCall, StatementCall, LeafCall, LeafCall] }
-  | {
-      readonly verb: "proveFallenCounter";
-      readonly args: [ConfigCall, StatementCall, LeafCall, ReportCall, bigint, LeafCall];
-    }
   | { readonly verb: "proveFalseSignature"; readonly args: [ConfigCall, StatementCall, LeafCall, Hex, Hex] }
 );
 
@@ -144,23 +139,16 @@ function signersIn(bitmap: bigint): string {
 }
 
 /**
- * Finds the faults of a report in its published readings: at most one of each kind, and one fallen counter for each
- * earlier statement. `before` has statements of earlier epochs that are on-chain. Refuses readings that do not match
+ * Finds the faults of a report in its published readings: at most one of each kind. Refuses readings that do not match
  * the report's roots: no leaf can prove such a fault, so it needs a dispute.
  */
-export function findFaults(
-  config: ConfigCall,
-  filed: FiledStatement,
-  nodes: Nodes,
-  before: readonly FiledStatement[] = [],
-): FaultProof[] {
+export function findFaults(config: ConfigCall, filed: FiledStatement, nodes: Nodes): FaultProof[] {
   const placed = deviceTree(filed);
   const found = [
     falseLeaf(config, filed, placed),
     doubled(config, filed, placed),
     falseSignature(config, filed, nodes),
   ];
-  for (const earlier of before) found.push(fallenCounter(config, filed, placed, earlier));
   return found.filter((fault) => fault !== undefined);
 }
 
@@ -237,34 +225,6 @@ function isSigned(nodes: Nodes, point: Point, readingHash: Hex, signature: Hex):
     if (error instanceof Refusal) return false;
     throw error;
   }
-}
-
-function fallenCounter(
-  config: ConfigCall,
-  filed: FiledStatement,
-  later: Placed,
-  before: FiledStatement,
-): FaultProof | undefined {
-  const { epoch } = filed.report;
-  if (before.report.epoch >= epoch) return undefined;
-  const earlier = deviceTree(before);
-  const ends = new Map(earlier.leaves.map((leaf) => [`${leaf.nodeId} ${leaf.device.deviceId}`, leaf]));
-  for (const leaf of later.leaves) {
-    const { nodeId, sequenceIndex, device } = leaf;
-    const last = ends.get(`${nodeId} ${device.deviceId}`);
-    if (last === undefined || device.energyStartMJ >= last.device.energyEndMJ) continue;
-    if (isSealed(device) || isSealed(last.device)) continue;
-    const isKnown = epoch - before.report.epoch <= KNOWN_EPOCHS;
-    if (epoch !== before.report.epoch + 1n && !(isKnown && sequenceIndex === last.sequenceIndex + 1n)) continue;
-    const counters = `from ${last.device.energyEndMJ} to ${device.energyStartMJ} mJ`;
-    const says = `the energy counter of GPU ${device.deviceId} of node ${nodeId} fell ${counters}`;
-    const args: Extract<FaultProof, { verb: "proveFallenCounter" }>["args"] = [
-      ...([config, statementCall(filed), deviceCall(later.tree, leaf)] as const),
-      ...([reportCall(before.report), before.submittedAt, deviceCall(earlier.tree, last)] as const),
-    ];
-    return { verb: "proveFallenCounter", epoch, says, args };
-  }
-  return undefined;
 }
 
 /**

@@ -1,6 +1,5 @@
 import { writeFileSync } from "node:fs";
 
-import { hasStatement } from "../protocol/compute/machine.ts";
 import { SIGNALS } from "../protocol/compute/signals.ts";
 import { addressOf, causeIn, UNATTENDED, type Login } from "../protocol/compute/ssh.ts";
 import type { ProviderState } from "../schemas/compute/series.ts";
@@ -14,17 +13,15 @@ const LIMIT_SEC = 45;
 /** A bastion can make ssh log without end. An honest one causes a few kilobytes. */
 const MAX_LOG_LENGTH = 65_536;
 
-/** What a bastion says about a series. `statedKey` is the host key as the market has it, with the seller's comment. */
+/** What a bastion says about a series. */
 export async function signalledBy(
   bastion: Login,
   scratch: string,
-  { seriesId, statedKey }: { readonly seriesId: bigint; readonly statedKey: string },
+  seriesId: bigint,
   limitSec = LIMIT_SEC,
 ): Promise<ProviderState> {
-  const keys = [SIGNALS.installed(), SIGNALS.running(Date.now() / 1000), SIGNALS.ready(seriesId)];
-  const accepted = await acceptedBy(bastion, scratch, keys, limitSec);
-  if (!accepted.includes(true) && !hasStatement(statedKey)) return "NoSignals";
-  const [, isRunning, isReady] = accepted;
+  const keys = [SIGNALS.running(Date.now() / 1000), SIGNALS.ready(seriesId)];
+  const [isRunning, isReady] = await acceptedBy(bastion, scratch, keys, limitSec);
   if (isRunning !== true) return "Down";
   return isReady === true ? "Ready" : "NotReady";
 }

@@ -50,7 +50,7 @@ export function openProviderChecks(chainId: number | undefined): CheckProvider {
     return true;
   };
 
-  const ask = async (seriesId: bigint, bastion: Login, statedKey: string): Promise<ProviderState> => {
+  const ask = async (seriesId: bigint, bastion: Login): Promise<ProviderState> => {
     const host = await resolved(bastion.host, LOOKUP_MS);
     if (host === undefined) return "Down";
     if (isPrivate(host) && !(isLocal && isLoopback(host))) return "Unchecked";
@@ -58,7 +58,7 @@ export function openProviderChecks(chainId: number | undefined): CheckProvider {
     const scratch = mkdtempSync(join(tmpdir(), "rackbond-"));
     try {
       // ssh gets the address that was checked, because a second lookup could give another.
-      return await signalledBy({ ...bastion, host }, scratch, { seriesId, statedKey }, LIMIT_SEC);
+      return await signalledBy({ ...bastion, host }, scratch, seriesId, LIMIT_SEC);
     } catch (error) {
       if (codeOf(error) === "Compute_BastionSilent") return "Down";
       if (codeOf(error) === "Compute_NoSsh") return "Unchecked";
@@ -76,7 +76,7 @@ export function openProviderChecks(chainId: number | undefined): CheckProvider {
     const known = kept.get(key) ?? running.get(key);
     if (known !== undefined) return await known;
     if (running.size >= MAX_RUNNING_COUNT) return "Busy";
-    const asked = ask(seriesId, bastion, hostKey);
+    const asked = ask(seriesId, bastion);
     running.set(key, asked);
     try {
       const state = await asked;

@@ -238,7 +238,7 @@ export const SETTINGS = {
   peerRelay: {
     env: "RACKBOND_PEER_RELAY",
     description:
-      "whether an oracle with a peer port also passes on votes from its public port, which peers of version 0.3.0 need",
+      "whether an oracle with a peer port also passes on votes from its public port, while its peers move to that port",
     type: { kind: "choice", of: ["on", "off"] },
     default: "off",
     secret: false,

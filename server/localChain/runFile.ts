@@ -1,14 +1,12 @@
 import { readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 
 import { Failure } from "../base/failure.ts";
 import { processMark } from "../base/lock.ts";
-import { commandLineOf, endOrphan, isRunning, pidOf } from "./orphans.ts";
-import { STATE_FILE } from "./state.ts";
+import { endOrphan, isRunning, pidOf } from "./orphans.ts";
 
 // The file that names a running chain's processes, so that a later start can end an engine that outlived its program.
 
-/** Up to version 0.4.0, it had only `pid` and `url`. */
 interface Run {
   readonly pid: number;
   readonly url: string;
@@ -38,20 +36,12 @@ export function noteRun(folder: string, pid: number, url: string): () => void {
 export async function endEarlierRun(folder: string): Promise<void> {
   const run = runIn(folder);
   if (run === undefined) return;
-  const { pid, owner } = run;
+  const { engine, owner } = run;
   if (owner !== undefined && isRunning(owner)) {
     if (run.folder !== realpathSync(folder)) return;
     throw new Failure("Chain_InUse", `the chain in ${folder} is in use by process ${pidOf(owner)}; stop it first`);
   }
-  const engine = run.engine ?? (isOlderAnvil(run, folder) ? processMark(pid) : undefined);
   if (engine !== undefined) await endOrphan(engine, /anvil|hardhat/);
-}
-
-/** Whether the process is the anvil that an older version started for this folder. It saves when it is told to end. */
-function isOlderAnvil({ pid, url }: Run, folder: string): boolean {
-  const command = commandLineOf(pid);
-  if (command.includes("--state ")) return command.includes(`--state ${resolve(folder, STATE_FILE)} `);
-  return new RegExp(`--port ${Number(url.split(":")[2])} --chain-id .* --quiet --prune-history`).test(command);
 }
 
 function runIn(folder: string): Run | undefined {

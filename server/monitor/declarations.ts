@@ -80,11 +80,8 @@ export function declarationsOf(folder: string): Declarations {
   return { terms: [first], hosts: [], exclusions: [] };
 }
 
-/** The first loan's terms are also kept where 0.5.0 had them. */
 export function saveDeclarations(folder: string, declared: Declarations): void {
   writeJson(pathIn(folder, "declarations"), declared);
-  const { holder, lender, borrower, lifeMonths, advanceRate } = loansAt(declared)[0]!;
-  writeJson(pathIn(folder, "terms"), { holder, lender, borrower, lifeMonths, advanceRate });
 }
 
 const before = <T extends { fromAt: number }>(all: readonly T[], untilAt: number) =>

@@ -8,7 +8,7 @@ import { dayStartAt } from "../readmodel/audit/paperTable.ts";
 import type { MonitorLoan } from "../schemas/monitor.ts";
 import type { CollateralQuery } from "../schemas/papers.ts";
 import { declarationsOf, loansAt, schedulesOf, type Loan } from "./declarations.ts";
-import { clockAt, pathIn, termsIn } from "./folder.ts";
+import { clockAt } from "./folder.ts";
 import { daysOf, fileOf, manifestOf, savedMonths } from "./months.ts";
 import { amountsOf, previousOf, unlessEmpty, type RecordSources } from "./reports.ts";
 
@@ -37,8 +37,14 @@ export function openLoanSources(folder: string, sources: RecordSources): LoanSou
       const loans = loansAt(declarationsOf(folder));
       if (lot !== undefined && loans.some(({ currency }) => currency !== "USD"))
         throw new HttpProblem(422, "Monitor_LotReport", "a lot's report is in US dollars only; give only the holder");
-      const { holder: _, ...terms } = termsIn(pathIn(folder, "terms"));
-      return await sources.collateral({ ...(loans.length === 1 && terms), ...query }, { isDraft: true });
+      const only = loans.length === 1 ? loans[0] : undefined;
+      const terms = {
+        lender: lender ?? only?.lender,
+        borrower: borrower ?? only?.borrower,
+        lifeMonths: lifeMonths ?? only?.lifeMonths,
+        advanceRate: advanceRate ?? only?.advanceRate,
+      };
+      return await sources.collateral({ ...query, ...terms }, { isDraft: true });
     }
     const other = {
       ...(lender !== undefined && { lender }),

@@ -60,7 +60,7 @@ async function fromPeers(options: KeyringOptions, epoch: bigint, wanted: readonl
   const ask = async (peer: Peer) => {
     for (let from = 0; from < wanted.length && found.size < wanted.length; from += KEYS_AT_ONCE) {
       const asked = wanted.slice(from, from + KEYS_AT_ONCE);
-      const answer = await peer.keys?.({ ...claim, signature, hashes: hashesOf(asked) }, options.extraMs);
+      const answer = await peer.keys({ ...claim, signature, hashes: hashesOf(asked) }, options.extraMs);
       const keys = answer === undefined ? [] : read(answer);
       for (const [place, { reading, readingHash }] of asked.entries()) {
         const key = keys[place];

@@ -57,7 +57,7 @@ export function openPeerBook(
       exchange: async (...asked) => await client().exchange(...asked),
       inventory: async (...asked) => await client().inventory(...asked),
       readings: async (...asked) => await client().readings(...asked),
-      keys: async (...asked) => await client().keys?.(...asked),
+      keys: async (...asked) => await client().keys(...asked),
       file: async (...asked) => await client().file(...asked),
     };
   };

@@ -53,12 +53,12 @@ export function peerClient(options: PeerClientOptions): Peer {
   };
 }
 
-function overHttp({ url, timeoutMs, tokenFor, isPublicOnly }: PeerClientOptions): Required<Peer> {
+function overHttp({ url, timeoutMs, tokenFor, isPublicOnly }: PeerClientOptions): Peer {
   const target = { base: url.replace(/\/+$/, ""), isPublicOnly };
 
   let kept: { readonly token: string | undefined; readonly untilMs: number } | undefined;
 
-  /** Undefined for an older peer, which has no challenge. */
+  /** Undefined if the address has no challenge, as a public port that relays votes. */
   const tokenNow = async (signal: AbortSignal): Promise<string | undefined> => {
     if (tokenFor === undefined) return undefined;
     if (kept !== undefined && performance.now() < kept.untilMs) return kept.token;

@@ -6,7 +6,7 @@ import { askPeer } from "./peerRequest.ts";
 import type { SignToken } from "./peerToken.ts";
 
 // Oracles talk only during a vote, so a closed peer port would stay unnoticed for up to an hour. A timer therefore asks
-// each peer for the inventory of epoch 0, which needs a token, is empty, and is answered by older versions too.
+// each peer for the inventory of epoch 0, which needs a token and is empty.
 
 const TIMEOUT_MS = 10_000;
 const EVERY_MS = 20_000;

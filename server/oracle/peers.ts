@@ -21,8 +21,8 @@ export interface Peer {
   inventory(epoch: bigint, isWanted?: (nodeId: bigint) => boolean, extraMs?: number): Promise<readonly HeldReading[]>;
   /** The readings with these hashes, as far as the peer holds them. Sealed ones come without their keys. */
   readings(epoch: bigint, hashes: readonly Hex[], extraMs?: number): Promise<readonly SignedReadingJson[]>;
-  /** The keys of sealed readings, for a request that an oracle signed; undefined from an older peer. */
-  keys?(request: KeyRequest, extraMs?: number): Promise<KeyAnswer | undefined>;
+  /** The keys of sealed readings, for a request that an oracle signed; undefined if the peer has no such route. */
+  keys(request: KeyRequest, extraMs?: number): Promise<KeyAnswer | undefined>;
   /** The lines of a published file; undefined if the peer does not have it. `workMs` extends the time limit. */
   file(kind: FileKind, hash: Hex, workMs?: number): Promise<AsyncIterable<string> | undefined>;
 }

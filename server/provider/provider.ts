@@ -148,7 +148,7 @@ export function startProvider(options: ProviderOptions): HostProvider {
 
   const publish = () => {
     try {
-      writeBastion(passesOf(), [SIGNALS.installed(), ...signalsOf()]);
+      writeBastion(passesOf(), signalsOf());
     } catch (error) {
       alertOnce(`the bastion's files were not written: ${messageOf(error)}`);
     }

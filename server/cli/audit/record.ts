@@ -6,7 +6,7 @@ import { Value } from "typebox/value";
 import { columnsOf, csvOf, valueAt } from "../../api/csv.ts";
 import type { OnDifference } from "../../audit/auditHistory.ts";
 import { apiAt } from "../../base/apiClient.ts";
-import { Failure, codeOf, messageOf } from "../../base/failure.ts";
+import { Failure, messageOf } from "../../base/failure.ts";
 import { printable } from "../../protocol/printable.ts";
 import {
   RecordRowSchema,
@@ -60,31 +60,26 @@ export interface Table {
   readonly rows: readonly RecordRow[];
 }
 
-/** A server's record, all of one day. Undefined if the server has no such route. */
-export async function fetchRecord(portal: string, lotId: bigint): Promise<Table | undefined> {
+/** A server's record, all of one day. */
+export async function fetchRecord(portal: string, lotId: bigint): Promise<Table> {
   const api = apiAt(portal);
   const path = `v1/lots/${lotId}/record`;
-  try {
-    for (let attempt = 0; attempt < ATTEMPT_COUNT; attempt++) {
-      const record = await api.request<LotRecord>("GET", path);
-      const rows: RecordRow[] = [];
-      let after: string | null = "0";
-      for (let count = 0; after !== null && count < MAX_PAGE_COUNT; count++) {
-        const query = new URLSearchParams({ hasMonths: "true", sort: "index", limit: "200", after });
-        const page: RecordRows = await api.request("GET", `${path}/gpus?${query.toString()}`);
-        if (!Value.Check(RecordSchema, record) || !Value.Check(RecordRowsSchema, page))
-          throw new Failure(
-            "Audit_BadAnswer",
-            "the server's record has another form; use the server's version of rackbond",
-          );
-        rows.push(...page.items);
-        after = page.next;
-      }
-      if (isDeepStrictEqual(record, await api.request("GET", path))) return { record, rows };
+  for (let attempt = 0; attempt < ATTEMPT_COUNT; attempt++) {
+    const record = await api.request<LotRecord>("GET", path);
+    const rows: RecordRow[] = [];
+    let after: string | null = "0";
+    for (let count = 0; after !== null && count < MAX_PAGE_COUNT; count++) {
+      const query = new URLSearchParams({ hasMonths: "true", sort: "index", limit: "200", after });
+      const page: RecordRows = await api.request("GET", `${path}/gpus?${query.toString()}`);
+      if (!Value.Check(RecordSchema, record) || !Value.Check(RecordRowsSchema, page))
+        throw new Failure(
+          "Audit_BadAnswer",
+          "the server's record has another form; use the server's version of rackbond",
+        );
+      rows.push(...page.items);
+      after = page.next;
     }
-  } catch (error) {
-    if (codeOf(error) === "Route_Unknown") return undefined;
-    throw error;
+    if (isDeepStrictEqual(record, await api.request("GET", path))) return { record, rows };
   }
   throw new Failure("Audit_RecordMoves", "the server is still adding months to this record; try again later");
 }

@@ -13,8 +13,6 @@ const HEAD = toUtf8Bytes("\0\0\0\x0bssh-ed25519\0\0\0\x20rackbond");
 const keyOf = (fact: string) => `ssh-ed25519 ${encodeBase64(concat([HEAD, dataSlice(hashOf(fact), 0, 24)]))}`;
 
 export const SIGNALS = {
-  /** A provider that gives signals has run here. That of version 0.3.0 gives none. */
-  installed: () => keyOf("installed"),
   /** The provider follows the chain in the minute of this Unix time. */
   running: (nowAt: number) => keyOf(`running ${Math.floor(nowAt / 60)}`),
   /** The hosts that this series sells have passed their check. */

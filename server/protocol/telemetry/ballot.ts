@@ -100,7 +100,6 @@ const VoteSchema = Type.Object(
     round: Round,
     value: Type.Union([Hash, Type.Null()]),
     signature: Signature,
-    reason: Type.Optional(Type.String({ maxLength: 1000 })), // older oracles send it
   },
   strict,
 );
@@ -131,15 +130,16 @@ export function bundleJson({ instance, messages, reports, signatures, isAsking }
     epoch: String(epoch),
     kind,
     isAsking,
-    messages: messages.map((message) => ({ ...message })),
+    messages: messages.map(signedPartOf),
     reports: [...reports],
     signatures: signatures.map((signature) => ({ ...signature })),
   };
 }
 
-function signedPartOf(message: BundleJson["messages"][number]): SignedMessage {
+/** A vote that an early release stored can have a further field, which peers refuse. */
+function signedPartOf(message: SignedMessage): BundleJson["messages"][number] {
   const { type, signerIndex, round, value, signature } = message;
-  return (type === "proposal" ? message : { type, signerIndex, round, value, signature }) as SignedMessage;
+  return type === "proposal" ? { ...message } : { type, signerIndex, round, value, signature };
 }
 
 /** Reads a bundle from JSON: the inverse of `bundleJson`. Signatures are not checked here. */
@@ -152,7 +152,7 @@ export function parseBundle(json: unknown): Bundle {
   }
   return {
     instance: { configDigest: configDigest as Hex, epoch: parseU64(json.epoch, "epoch"), kind },
-    messages: messages.map(signedPartOf),
+    messages: messages as SignedMessage[],
     reports,
     signatures: signatures as DecisionSignature[],
     isAsking,

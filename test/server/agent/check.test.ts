@@ -101,14 +101,13 @@ describe("rackbond agent check", () => {
     expect(await faultOf(checkOracle(gone, contracts, Date.now))).to.contain("Check the oracle's address");
   });
 
-  it("finds a portal without an oracle, also one of an earlier version", async () => {
+  it("finds a portal without an oracle", async () => {
     const check = async (sealing: object) => {
       const access = await oracleWith(POINT, { others: { "/v1/sealing": { isAccepted: false, ...sealing } } });
       return await faultOf(checkOracle(access, { chainId: 31_337, telemetry: TELEMETRY }, Date.now));
     };
     expect(await check({ reason: "the contracts are too old" })).to.contain("none: answers");
-    for (const sealing of [{ hasOracle: false }, { reason: "this server accepts no readings; send them to an oracle" }])
-      expect(await check(sealing)).to.contain("a portal without an oracle");
+    expect(await check({ hasOracle: false })).to.contain("a portal without an oracle");
   });
 
   it("warns if an oracle's signed cards have other addresses than the agent", async () => {

@@ -36,9 +36,9 @@ describe("the block that an agent makes its evidence after", () => {
       }
   });
 
-  it("comes from oracles that cannot be asked for a number too", async () => {
-    const older = three.map((oracle) => (asked: string | null) => (asked === null ? oracle(null) : undefined));
-    expect(await chosenBy(...older)).to.deep.equal(blockOf("204"));
+  it("is the one that an oracle named, if the others do not answer for it", async () => {
+    const silent = three.map((oracle) => (asked: string | null) => (asked === null ? oracle(null) : undefined));
+    expect(await chosenBy(...silent)).to.deep.equal(blockOf("204"));
   });
 
   it("is none if the oracles are evenly split", async () => {

@@ -251,7 +251,6 @@ describe("findings: a kill could destroy the chain of a folder", function () {
     const { url } = await open();
     const pid = enginePid();
     crash();
-    writeFileSync(at("owner.pid"), String(pid));
     writeFileSync(at("owner.lock"), `${pid}@0`);
     takeFolder(folder).release();
     for (const marks of [{}, { engine: `${pid}@0`, owner: `${pid}@0` }]) {

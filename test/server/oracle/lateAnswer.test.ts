@@ -76,6 +76,7 @@ describe("a peer's late answer about the past hour", () => {
         return [{ nodeId: 1n, readingHash: fallen.hash }];
       },
       readings: () => Promise.resolve([wire(fallen)]),
+      keys: () => Promise.resolve(undefined),
     });
     const transmitter = stage.startTransmitter();
     for (const oracleId of [0, 1, 2, 3].filter((index) => index !== FAULTY)) {

@@ -116,6 +116,7 @@ describe("oracles over HTTP", function () {
       exchange: (bundle) => late(() => peer.exchange(bundle)),
       inventory: (epoch) => late(() => peer.inventory(epoch)),
       readings: (epoch, hashes) => late(() => peer.readings(epoch, hashes)),
+      keys: (request) => late(() => peer.keys(request)),
       file: (kind, hash) => late(() => peer.file(kind, hash)),
     });
     await start(new Map([[Number(E % 4n), slow]]));
@@ -190,6 +191,7 @@ describe("oracles over HTTP", function () {
       },
       inventory: () => Promise.resolve([]),
       readings: () => Promise.resolve([]),
+      keys: () => Promise.resolve(undefined),
       file: () => Promise.resolve(undefined),
     });
     await start(new Map([[liarIndex, liar]]));
