@@ -1,10 +1,10 @@
 import type { Wallet } from "ethers";
-import { Compile } from "typebox/compile";
 
 import { timedFetch } from "../../server/protocol/timedFetch.ts";
-import { jsonSchemaOf, operationsOf, type Description, type Operation, type Schema } from "../packages/operations.ts";
+import { operationsOf, type Description, type Operation } from "../packages/operations.ts";
+import { routeParts } from "./surface.ts";
 
-// Calls an API as a client of the older version does, and compares what it gets.
+// Reads the answers of an older API and of today's, and compares them.
 
 export async function descriptionAt(url: string): Promise<Description> {
   return (await (await timedFetch(`${url}/openapi.json`)).json()) as Description;
@@ -29,6 +29,8 @@ export interface Answer {
   readonly status: number;
   readonly mediaType: string;
   readonly json?: unknown;
+  /** The rows of an account's CSV file. */
+  readonly lines?: readonly string[];
 }
 
 export async function answersAt(url: string, paths: string[], cookie: string): Promise<Record<string, Answer>> {
@@ -38,7 +40,12 @@ export async function answersAt(url: string, paths: string[], cookie: string): P
     const mediaType = (answer.headers.get("content-type") ?? "").split(";")[0]!;
     const text = await answer.text();
     const json: unknown = /[/+]json$/.test(mediaType) ? JSON.parse(text) : undefined;
-    answers[path] = { status: answer.status, mediaType, json };
+    answers[path] = {
+      status: answer.status,
+      mediaType,
+      json,
+      ...(/^\/v1\/accounts\/.*\.csv$/.test(path) && { lines: text.split("\n") }),
+    };
   }
   return answers;
 }
@@ -67,18 +74,25 @@ export function operationAt(description: Description, path: string): Operation {
   return matching.sort((a, b) => b.path.length - a.path.length)[0]!;
 }
 
-/** The answers that a client with this description cannot read. It ignores fields that it does not know. */
-export function misfits(description: Description, answers: Record<string, Answer>): string[] {
-  return Object.entries(answers).flatMap(([path, { status, json }]) => {
-    if (status !== 200) return [`${path} answers ${status}: ${JSON.stringify(json)}`];
-    const schema = jsonSchemaOf(operationAt(description, path).responses["200"]);
-    if (schema === undefined) return [];
-    const errors = Compile(opened(schema)).Errors(json);
-    return errors.map(({ instancePath, message }) => `${path}: ${instancePath} ${message}`);
-  });
-}
-
-function opened(schema: Schema): object {
-  const open = (key: string, value: unknown) => (key === "additionalProperties" && value === false ? true : value);
-  return JSON.parse(JSON.stringify(schema, open)) as object;
+/** An older API's answers without the routes and fields that today's does not describe. Those are a matter of the interface. */
+export function withoutGone(
+  answers: Record<string, Answer>,
+  older: Description,
+  today: Description,
+): Record<string, Answer> {
+  const described = new Set(routeParts(older).map(({ name }) => name));
+  const offered = new Set(routeParts(today).map(({ name }) => name));
+  const isGone = (name: string) => described.has(name) && !offered.has(name);
+  const prune = (value: unknown, name: string): unknown => {
+    if (Array.isArray(value)) return value.map((item) => prune(item, `${name}[]`));
+    if (typeof value !== "object" || value === null) return value;
+    const fields = Object.entries(value).filter(([key]) => !isGone(`${name}.${key}`));
+    return Object.fromEntries(fields.map(([key, inner]) => [key, prune(inner, `${name}.${key}`)]));
+  };
+  return Object.fromEntries(
+    Object.entries(answers).flatMap(([path, answer]) => {
+      const route = `GET ${operationAt(older, path).path}`;
+      return isGone(route) ? [] : [[path, { ...answer, json: prune(answer.json, `${route} 200`) }]];
+    }),
+  );
 }

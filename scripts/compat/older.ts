@@ -4,27 +4,34 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import type { Closing } from "../../server/base/closing.ts";
-import { ROOT, fileText } from "../packages/files.ts";
+import { ROOT } from "../packages/files.ts";
 import { startChild } from "./child.ts";
 
 // An older main, built from its own lock file. It is kept in cache/compat with the data that it made.
 
-const VERSIONS_PAGE = "docs/guide/running/upgrading.md";
-
-/** The commit of each released version, from the manual's table of versions. */
-export function releasedCommits(): Map<string, string> {
-  const rows = fileText(VERSIONS_PAGE).matchAll(/^\| ([\d.]+) +\| `([0-9a-f]+)` /gm);
-  return new Map([...rows].map((row) => [row[1]!, row[2]!]));
-}
+/** The commit of each released version, the oldest first. */
+export const RELEASES: Readonly<Record<string, string>> = {
+  "0.1.0": "e68f365",
+  "0.2.0": "e6c15ad3",
+  "0.3.0": "4c1225a6",
+  "0.4.0": "feee699a",
+  "0.5.0": "2ea083db",
+  "0.6.0": "e8374db0",
+  "0.7.0": "00c3d268",
+  "0.8.0": "f08242be",
+  "0.9.0": "2dbc33a7",
+  "0.10.0": "4f41de71d",
+};
+export const LAST_RELEASE = Object.keys(RELEASES).at(-1)!;
 
 /** The commit of a version number. Any other name is left for git to resolve. */
 export function commitOf(version: string): string {
   if (!/^\d+\.\d+\.\d+$/.test(version)) return version;
-  const commits = releasedCommits();
-  const commit = commits.get(version);
+  const commit = RELEASES[version];
   if (commit !== undefined) return commit;
-  const known = [...commits.keys()].join(", ");
-  throw new Error(`${VERSIONS_PAGE} has no commit for version ${version}; name one of ${known}, or a commit`);
+  throw new Error(
+    `there is no commit for version ${version}; name one of ${Object.keys(RELEASES).join(", ")}, or a commit`,
+  );
 }
 
 /** The folder with the build of a version or a commit. */
@@ -53,29 +60,29 @@ export function dataFolder(): string {
 }
 
 /** Fills the folder `data` with what a build's main job leaves after its first payment date. */
-export async function fillWithMonth(build: string, data: string, closing: Closing): Promise<void> {
-  const kept = join(build, ".data", "month");
+export async function fillWithMonth(build: string, data: string, closing: Closing, hasDemo: boolean): Promise<void> {
+  const kept = join(build, ".data", hasDemo ? "demo" : "month");
   if (existsSync(kept)) {
     copy(kept, data);
     return;
   }
   // A job that is told to stop also ends with 0.
-  const printed = await runMonth(build, data, closing);
+  const printed = await runMonth(build, ["--data", data, ...(hasDemo ? ["--demo"] : [])], closing);
   if (!printed.includes('{"months":1,')) throw new Error("the older main job did not finish its month");
   rmSync(join(data, "chain.cache"), { recursive: true, force: true }); // large, and every start removes it
   makeWhole(kept, (fresh) => copy(data, fresh));
 }
 
 /** On a very busy machine the job may give up on an hour. Started again, it goes on from there. */
-async function runMonth(build: string, data: string, closing: Closing, attemptCount = 3): Promise<string> {
-  const options = ["--once", "--months", "1", "--port", "0", "--rpc-port", "0", "--data", data];
+async function runMonth(build: string, given: readonly string[], closing: Closing, attemptCount = 3): Promise<string> {
+  const options = ["--once", "--months", "1", "--port", "0", "--rpc-port", "0", ...given];
   const job = startChild(build, [process.execPath, "scripts/start.ts", ...options]);
   closing.add(() => job.stop());
   try {
     return await job.output();
   } catch (error) {
     if (attemptCount === 1 || !String(error).includes("Epoch_NotReported")) throw error;
-    return await runMonth(build, data, closing, attemptCount - 1);
+    return await runMonth(build, given, closing, attemptCount - 1);
   }
 }
 

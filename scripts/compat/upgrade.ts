@@ -1,56 +1,44 @@
-import { copyFileSync, existsSync, rmSync, writeFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { existsSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 
-import { parseUnits } from "ethers";
+import { JsonRpcProvider, parseUnits } from "ethers";
 
-import type { Closing } from "../../server/base/closing.ts";
-import { messageOf } from "../../server/base/failure.ts";
 import { freePort } from "../../server/base/freePort.ts";
 import { readJsonFile } from "../../server/base/jsonFile.ts";
-import { timedFetch } from "../../server/protocol/timedFetch.ts";
-import type { EpochDetail } from "../../server/schemas/api.ts";
-import { send } from "../../server/protocol/contracts.ts";
 import type { Deployment } from "../../server/protocol/deployment.ts";
 import { identityAnchor } from "../../server/protocol/telemetry/identity.ts";
-import { TestStable__factory } from "../../types/factories/mocks/TestStable__factory.ts";
-import type { Running } from "../../world/launch.ts";
-import { readPaths } from "../bench/api.ts";
-import { ROOT } from "../packages/files.ts";
-import { operationsOf, type Description } from "../packages/operations.ts";
-import { castOf } from "../../world/cast.ts";
+import { timedFetch } from "../../server/protocol/timedFetch.ts";
+import type { EpochDetail } from "../../server/schemas/api.ts";
 import { startChain } from "../../world/chain.ts";
 import { startJob } from "../../world/job.ts";
 import { readOptions } from "../../world/options.ts";
-import { answersAt, descriptionAt, differences, misfits, operationAt, post, signIn } from "./answers.ts";
-import { startChild } from "./child.ts";
-import { dataFolder } from "./older.ts";
+import { fund } from "../../world/seed.ts";
+import { readPaths } from "../bench/api.ts";
+import { ROOT } from "../packages/files.ts";
+import { operationsOf, type Description } from "../packages/operations.ts";
+import {
+  answersAt,
+  descriptionAt,
+  differences,
+  operationAt,
+  post,
+  signIn,
+  withoutGone,
+  type Answer,
+} from "./answers.ts";
+import { checkBackup } from "./backup.ts";
+import { checkLeaving } from "./leaving.ts";
 import { rowCounts } from "./rows.ts";
-import { breaks, routeParts } from "./surface.ts";
+import { CAST, commandsOn, faultOf, faultsOf, listHolders, type Upgrade } from "./stage.ts";
+import { addTroubles } from "./troubles.ts";
 
 // An upgrade, as an operator does it: the older version stops, and today's starts on its data and its contracts.
 
-export interface Upgrade {
-  /** The folder of the older build. */
-  readonly older: string;
-  /** The data of its main job. */
-  readonly data: string;
-  /** Every process that is started is added here, to be stopped at the end. */
-  readonly closing: Closing;
-  readonly report: (check: string, faults: readonly string[]) => void;
-}
-
-/** The API description and the paths that a client of the older version uses. */
-interface OlderClient {
-  readonly description: Description;
-  readonly paths: string[];
-}
-
-const { investors, auditor } = castOf("1", 0);
-const [seller, buyer] = [investors[0]!, investors[1]!];
+const [seller, buyer] = [CAST.investors[0]!, CAST.investors[1]!];
 const SELL = "invest order --class 0 --side sell --shares 2 --price 2 --accrued 1 --days 90 --out order.json";
 
-/** The oldest version whose contracts `deploy verify` must accept. */
-const FROZEN_SINCE = "0.6.0";
+/** The routes of an account's statement and tax files. */
+const STATEMENT = /^\/v1\/accounts\/\w+\/(?:flows|tax\/\d+(?:\.csv)?)$/;
 
 /** The differences that are corrected results. */
 const CORRECTED = [
@@ -63,42 +51,47 @@ const CORRECTED = [
 ];
 
 /** Lets both versions serve the data at the same block, one after the other. Their rows and answers must match. */
-export async function compareAtRest(upgrade: Upgrade): Promise<OlderClient> {
-  const { older, data, closing, report } = upgrade;
+export async function compareAtRest(upgrade: Upgrade): Promise<void> {
+  const { older, data, hasDemo, closing, report } = upgrade;
   const { deployment } = readJsonFile(join(data, "world.json")) as { deployment: Deployment };
-  writeFileSync(join(data, "deployment.json"), JSON.stringify(deployment));
+  if (!hasDemo) writeFileSync(join(data, "deployment.json"), JSON.stringify(deployment));
   // The main job takes this chain over later.
   const chain = await startChain({ genesisAt: 1, port: 0, folder: data, isKept: true });
   closing.add(() => chain.stop());
-  await post(chain.url, { jsonrpc: "2.0", id: 1, method: "evm_mine", params: [] });
+  const provider = new JsonRpcProvider(chain.url, chain.chainId, { staticNetwork: true, cacheTimeout: -1 });
+  closing.add(() => provider.destroy());
+  await provider.send("evm_mine", []);
+  if (hasDemo) await addTroubles(provider, deployment);
   // Some answers name the API's own address, so both versions get the same one.
   const rackbond = commandsOn(upgrade, chain.url, await freePort());
 
-  await rackbond(older, SELL).output();
+  await rackbond(older, `${SELL}${hasDemo ? ` --facility ${deployment.facilities[0]!.address}` : ""}`).output();
   const olderApi = rackbond(older, "api");
   const olderUrl = await olderApi.ready();
   await postOrder(olderUrl, data); // data that only the database has
-  const cookie = await signIn(olderUrl, auditor);
-  const { description, paths } = await clientOf(olderUrl, cookie, deployment);
-  const before = await answersAt(olderUrl, paths, cookie);
+  const cookie = await signIn(olderUrl, CAST.auditor);
+  const { description, paths } = await listReadPaths(olderUrl, cookie, deployment);
+  const statements = paths
+    .filter((path) => STATEMENT.test(path))
+    .flatMap((path) => listHolders(upgrade).map(({ address }) => path.replace(seller.address, address)));
+  const [before, stated] = [await answersAt(olderUrl, paths, cookie), await answersAt(olderUrl, statements, cookie)];
   await olderApi.stop();
-  if (existsSync(join(older, "server/cli/backup")))
-    report(
-      "its backup is restored with as many rows, files and events",
-      await restoreFaults(upgrade, chain.url).catch(faultOf),
-    );
+  if (existsSync(join(older, "server/cli/backup"))) await checkBackup(upgrade, chain.url);
   const rowsBefore = await rowCounts(data);
 
   const api = rackbond(ROOT, "api");
   const url = await api.ready();
-  const routes = breaks(routeParts(description), routeParts(await descriptionAt(url)));
-  report(`${operationsOf(description).length} routes keep their parameters and fields`, routes);
-  const after = await answersAt(url, paths, await signIn(url, auditor));
+  const ownCookie = await signIn(url, CAST.auditor);
   delete before["/v1/session"]; // each session ends at its own time
+  const kept = withoutGone(before, description, await descriptionAt(url));
+  const compare = async (answers: Record<string, Answer>) =>
+    differences(answers, await answersAt(url, Object.keys(answers), ownCookie));
   report(
-    `${Object.keys(before).length} answers have the same values`,
-    differences(before, after).filter((line) => !CORRECTED.some((one) => one.test(line))),
+    `${Object.keys(kept).length} answers have the same values`,
+    (await compare(kept)).filter((line) => !CORRECTED.some((one) => one.test(line))),
   );
+  if (statements.length > 0)
+    report(`${statements.length} statements and tax files have the same rows`, await compare(stated));
   await api.stop();
 
   const rows = await rowCounts(data);
@@ -108,31 +101,11 @@ export async function compareAtRest(upgrade: Upgrade): Promise<OlderClient> {
     shrunk.map(([table, count]) => `${table} had ${count}, has ${rows.get(table) ?? 0}`),
   );
   report("the stored events are the chain's", await faultsOf(rackbond(ROOT, "api rebuild --dry-run")));
-  return { description, paths };
 }
 
-/** The older version saves a backup, and today's restores it into an empty folder. */
-async function restoreFaults(upgrade: Upgrade, rpcUrl: string): Promise<string[]> {
-  const { older, data, closing } = upgrade;
-  const empty = dataFolder();
-  closing.add(() => rmSync(empty, { recursive: true, force: true }));
-  copyFileSync(join(data, "deployment.json"), join(empty, "deployment.json"));
-  const countsOf = async (build: string, folder: string, verb: string) => {
-    const rackbond = commandsOn({ ...upgrade, data: folder }, rpcUrl);
-    const printed = await rackbond(build, `backup ${verb} ${relative(folder, join(empty, "backup"))} --json`).output();
-    return JSON.parse(printed) as Record<string, number | undefined>;
-  };
-  const saved = await countsOf(older, data, "save");
-  const restored = await countsOf(ROOT, empty, "restore");
-  // Backups before 0.9.0 have no events.
-  return ["rowCount", "fileCount", "eventCount"]
-    .filter((name) => name in saved && (saved[name] === 0 || restored[name] !== saved[name]))
-    .map((name) => `${name}: ${saved[name]} saved, ${restored[name]} restored`);
-}
-
-/** Lets today's main job go on with the data, and then both versions' clients use it. */
-export async function goOn(upgrade: Upgrade, { description, paths }: OlderClient, hourCount: number): Promise<void> {
-  const { older, data, closing, report } = upgrade;
+/** Lets today's main job go on with the data, and then today's commands audit it, trade on it and leave it. */
+export async function goOn(upgrade: Upgrade, hourCount: number): Promise<void> {
+  const { data, hasDemo, closing, report } = upgrade;
   const job = await startJob(readOptions(["--data", data, "--port", "0", "--rpc-port", "0"]), () => undefined);
   closing.add(() => job.stop());
   const faults: string[] = [];
@@ -141,37 +114,39 @@ export async function goOn(upgrade: Upgrade, { description, paths }: OlderClient
     faults.push(...closed.refusals.map(({ message }) => `epoch ${epoch}: ${message}`));
     if (closed.readings === 0) faults.push(`epoch ${epoch} has no readings`);
   }
-  await job.program.follow();
-  report(`the main job goes on for ${hourCount} hours (payment dates so far: ${job.paymentCount()})`, faults);
-
-  const url = job.program.apiUrl;
-  const answers = await answersAt(url, paths, await signIn(url, auditor));
-  report(`${paths.length} answers fit the older schemas`, misfits(description, answers));
-  const rackbond = commandsOn(upgrade, job.chainUrl);
-  const money = TestStable__factory.connect(job.world.deployment.addresses.asset, buyer.connect(job.provider));
-  await send(money.mint(buyer.address, parseUnits("10", await money.decimals())));
-  const versions = Object.entries({ "the older": older, "today's": ROOT });
-  const audit = `audit --deployment deployment.json --rpc ${job.chainUrl} --files ${url} --allow-private`;
-  const readers = versions.flatMap(([whose, build]) => [
-    { check: `${whose} audit recomputes every hour`, child: rackbond(build, audit) },
-    { check: `${whose} invest shows positions`, child: rackbond(build, "invest positions") },
-  ]);
-  const { version } = readJsonFile(join(older, "package.json")) as { version: string };
-  if (version.localeCompare(FROZEN_SINCE, "en", { numeric: true }) >= 0)
-    readers.push({ check: "today's deploy verify accepts the contracts", child: rackbond(ROOT, "deploy verify") });
-  for (const [whose, build] of versions) {
-    const fill = rackbond(build, "invest fill --order order.json --shares 1", buyer);
-    report(`${whose} invest fills the older order`, await faultsOf(fill));
+  report(`the main job goes on for ${hourCount} hours`, faults);
+  if (hasDemo) {
+    const paymentCount = job.paymentCount();
+    // A call passes up to a day, or an hour while the demo's buyers need the keeper.
+    for (let step = 0; step < 40 * 24 && job.paymentCount() === paymentCount; step++) await job.passInBulk(Infinity);
+    report("the next payment date runs", job.paymentCount() > paymentCount ? [] : ["it did not within 40 days"]);
   }
-  await rackbond(older, SELL).output();
-  for (const { check, child } of readers) report(check, await faultsOf(child));
-  await job.program.follow(); // the order needs the approval that the command sent
-  const taken = postOrder(url, data);
-  report("the API takes a new order of the older command", await taken.then(() => [], faultOf));
+  await job.program.follow();
+
+  const rackbond = commandsOn(upgrade, job.chainUrl);
+  const { addresses } = job.world.deployment;
+  const files = job.program.apiUrl;
+  const audit = rackbond(
+    ROOT,
+    `audit --deployment deployment.json --rpc ${job.chainUrl} --files ${files} --allow-private`,
+  );
+  report("audit recomputes every hour", await faultsOf(audit));
+  report("invest shows positions", await faultsOf(rackbond(ROOT, "invest positions")));
+  if (!hasDemo) {
+    // A payment date voids an order, so only a folder that has had no further one can fill it.
+    await fund({ provider: job.provider, addresses }, buyer, buyer.address, parseUnits("10", 6));
+    const fill = rackbond(ROOT, "invest fill --order order.json --shares 1", buyer);
+    report("invest fills the older order", await faultsOf(fill));
+  }
+  await checkLeaving(upgrade, job).catch((error: unknown) => report("exit runs to its end", faultOf(error)));
 }
 
 /** Every read route of the older API for which the data has something. The others are named. */
-async function clientOf(url: string, cookie: string, { identities }: Deployment): Promise<OlderClient> {
+async function listReadPaths(
+  url: string,
+  cookie: string,
+  { identities }: Deployment,
+): Promise<{ description: Description; paths: string[] }> {
   const get = async (path: string): Promise<unknown> => await (await timedFetch(url + path)).json();
   const first = async (path: string, field: string) =>
     ((await get(path)) as { items: Record<string, string>[] }).items[0]![field]!;
@@ -203,21 +178,3 @@ async function postOrder(url: string, data: string): Promise<void> {
   };
   await post(`${url}/v1/orders`, { order: { ...order, maxFeeBps: Number(order.maxFeeBps) }, signature });
 }
-
-/** Starts a build's `rackbond` in the data folder. */
-function commandsOn({ data, closing }: Upgrade, rpcUrl: string, apiPort = 0) {
-  return (build: string, line: string, account = seller): Running => {
-    const child = startChild(data, [process.execPath, join(build, "server/cli/rackbond.ts"), ...line.split(" ")], {
-      RACKBOND_DATA: data,
-      RACKBOND_DEPLOYMENT: "deployment.json",
-      RACKBOND_RPC_URL: rpcUrl,
-      RACKBOND_PORT: String(apiPort),
-      RACKBOND_GAS_KEY: `plain:${account.privateKey}`,
-    });
-    closing.add(() => child.stop());
-    return child;
-  };
-}
-
-const faultOf = (error: unknown) => [messageOf(error)];
-const faultsOf = (child: Running) => child.output().then(() => [], faultOf);

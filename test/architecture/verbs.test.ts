@@ -3,7 +3,7 @@ import ts from "typescript";
 
 import { officeFunctions } from "../../server/cli/govern/names.ts";
 import { SUBJECTS } from "../../server/notify/notice.ts";
-import { SYSTEM_CONTRACTS, SYSTEM_FACTORIES } from "../../server/protocol/systemContracts.ts";
+import { SYSTEM_FACTORIES, type SystemContract } from "../../server/protocol/systemContracts.ts";
 import { DEADLINE_KINDS } from "../../server/schemas/deadlines.ts";
 import { read } from "./project.ts";
 import { EXEMPTIONS, OWN_CALLS } from "./rules/exemptions.ts";
@@ -21,11 +21,15 @@ function writingFunctions(): string[] {
 /** What `govern call` and `govern propose` offer. */
 function governedFunctions(): string[] {
   const contracts = [
-    ...SYSTEM_CONTRACTS.map((kind) => [kind, SYSTEM_FACTORIES[kind].name.replace("__factory", "")] as const),
+    ...Object.entries(SYSTEM_FACTORIES).map(
+      ([kind, { name }]) => [kind as SystemContract, name.replace("__factory", "")] as const,
+    ),
     ["facility", "Facility"] as const,
     ["classToken", "ClassToken"] as const,
   ];
-  return contracts.flatMap(([kind, name]) => officeFunctions(kind).map(({ fragment }) => `${name}.${fragment.name}`));
+  return contracts.flatMap(([kind, name]) =>
+    officeFunctions(kind, {}).map(({ fragment }) => `${name}.${fragment.name}`),
+  );
 }
 
 describe("each public writing function", () => {

@@ -3,8 +3,10 @@ import { Command } from "commander";
 import { Interface } from "ethers";
 import { Type, type TProperties } from "typebox";
 
-import { differences, misfits } from "../../scripts/compat/answers.ts";
+import { differences, withoutGone } from "../../scripts/compat/answers.ts";
+import { selectUnexplained } from "../../scripts/compat/interface.ts";
 import { commitOf } from "../../scripts/compat/older.ts";
+import { compareRows } from "../../scripts/compat/rows.ts";
 import { abiParts, breaks, commandParts, routeParts, type AbiItem } from "../../scripts/compat/surface.ts";
 import type { Description } from "../../scripts/packages/operations.ts";
 import { strict } from "../../server/protocol/schemaTypes.ts";
@@ -14,6 +16,8 @@ function api(answer: TProperties, body: TProperties = {}): Description {
   const get = { operationId: "getA", requestBody: json(body), responses: { 200: json(answer) } };
   return { paths: { "/a/{id}": { get } } };
 }
+
+const textsOf = (found: { text: string }[]) => found.map(({ text }) => text);
 
 describe("the check against an older main", () => {
   const text = Type.String();
@@ -28,7 +32,7 @@ describe("the check against an older main", () => {
     const older = new Command("r").option("--a").option("--b <n>");
     const today = new Command("r").requiredOption("--b <n>").option("--c");
     today.command("new").requiredOption("--d");
-    expect(breaks(commandParts(older), commandParts(today))).to.deep.equal([
+    expect(textsOf(breaks(commandParts(older), commandParts(today)))).to.deep.equal([
       "gone: r --a",
       "now required: r --b VALUE",
     ]);
@@ -50,7 +54,7 @@ describe("the check against an older main", () => {
   });
 
   it("finds a route that gives less or demands more", () => {
-    const found = (today: Description) => breaks(routeParts(api({ a: text })), routeParts(today));
+    const found = (today: Description) => textsOf(breaks(routeParts(api({ a: text })), routeParts(today)));
     expect(found(api({ a: text, b: text }, { c: Type.Optional(text) }))).to.deep.equal([]);
     expect(found(api({ a: Type.Optional(text) }))).to.deep.equal(["gone: GET /a/{id} 200.a always"]);
     expect(found(api({ a: Type.Integer() }))).to.deep.equal(["gone: GET /a/{id} 200.a: string"]);
@@ -70,11 +74,43 @@ describe("the check against an older main", () => {
     ).to.deep.equal([0, 1, 1, 1]);
   });
 
-  it("finds answers that the older schemas refuse", () => {
-    const found = (status: number, json: unknown) =>
-      misfits(api({ a: text }), { "/a/1?b=2": { status, mediaType: "application/json", json } });
-    expect(found(200, { a: "1", b: 2 })).to.deep.equal([]);
-    expect(found(200, { a: null })).to.have.length(1);
-    expect(found(500, { a: "1" })).to.have.length(1);
+  it("lets a removal pass if no page shows it, or if the changelog has its step", () => {
+    const older = new Command("r");
+    older.command("buy").option("--fast").option("--hidden");
+    older.command("sell").option("--all");
+    const today = new Command("r");
+    today.command("buy");
+    const found = breaks(commandParts(older), commandParts(today));
+    expect(textsOf(found)).to.deep.equal(["gone: r buy --fast", "gone: r buy --hidden", "gone: r sell"]);
+    const docs = ["Run `r buy`, or\n```sh\nr sell --all --fast\n```\nNothing is --hidden.", "`--hidden`"];
+    const left = (changelog: string) => selectUnexplained(found, docs, changelog);
+    const both = ["gone: r buy --fast", "gone: r sell"];
+    expect(left("")).to.deep.equal(both);
+    expect(left("| `buy --fast` | one way | Leave it out. |\n| `sell` | safety | Use `exit`. |")).to.deep.equal([]);
+    expect(
+      left("| `buy --faster` | one way | Leave it out. |\n| `sell` | safety |   |\nWe removed `sell`."),
+    ).to.deep.equal(both);
+    expect(left("\n## 0.10.0\n| `sell` | safety | Use `exit`. |")).to.deep.equal(both);
+  });
+
+  it("compares an older answer without the routes and fields that today's API does not describe", () => {
+    const answers = { "/a/1": { status: 200, mediaType: "application/json", json: { a: "1", b: "2", c: "3" } } };
+    const kept = (today: Description) => withoutGone(answers, api({ a: text, b: text }), today)["/a/1"]?.json;
+    expect(kept(api({ a: text }))).to.deep.equal({ a: "1", c: "3" });
+    expect(kept({ paths: {} })).to.equal(undefined);
+  });
+
+  it("finds a restored row with other contents, although the counts are equal", () => {
+    expect(
+      compareRows(
+        "t",
+        [{ a: 1 }, { a: 2 }],
+        [
+          { a: 2, added: 0 },
+          { a: 1, added: 0 },
+        ],
+      ),
+    ).to.deep.equal([]);
+    expect(compareRows("t", [{ a: 1 }], [{ a: 2 }])).to.deep.equal(["t lost [1]", "t gained [2]"]);
   });
 });

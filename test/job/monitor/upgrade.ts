@@ -9,18 +9,17 @@ import { launch } from "../../../world/launch.ts";
 import { openDoubles } from "../../server/notify/doubles.ts";
 import { reportOf, smallFleet, startMonitorWorld } from "../../worlds/monitor.ts";
 
-// A step of `npm run compat`: an older monitor saves and mails a month, and this version goes on with its folder.
+// A step of `npm run compat`: this version goes on with the folders of an older monitor.
 // To run it alone: node test/job/monitor/upgrade.ts FOLDER_OF_THE_OLDER_BUILD
 
 const at = (hour: number) => Date.UTC(2026, 0, 31, 23 + hour) / 1000;
 const WAIT_MS = 1_200_000;
+const hashIn = (summary: string) => /^Certificate hash: (\w+)/m.exec(summary)![1]!;
+const TERMS = "--cost-per-gpu 30000 --commissioned 2025-02-01";
 
-async function upgradeFrom(build: string): Promise<void> {
-  const world = await startMonitorWorld(at(-1), 120);
+async function openStage(build: string, fromHour: number) {
+  const world = await startMonitorWorld(at(fromHour), 120);
   closing.add(() => world.stop());
-  const doubles = openDoubles();
-  closing.add(() => doubles.close());
-  const mail = await doubles.mail();
   const path = (name: string) => join(world.folder, name);
   const text = (name: string) => readFileSync(path(name), "utf8");
   const run = (line: string) => world.run(...line.split(" ")).output();
@@ -31,13 +30,46 @@ async function upgradeFrom(build: string): Promise<void> {
     closing.add(() => running.stop());
     return running;
   };
-  const passTo = async (hour: number) => {
-    await world.scrape(smallFleet(), at(hour) + 150);
+  const passTo = async (hour: number, gpus = smallFleet()) => {
+    await world.scrape(gpus, at(hour) + 150);
     world.setClock(at(hour) + 150);
   };
+  return { world, path, text, run, runOlder, passTo };
+}
+
+/** The contracts of an older monitor take a new host, although a platform's would refuse that as new business. */
+async function growFolderOf(build: string): Promise<void> {
+  const { world, text, run, runOlder, passTo } = await openStage(build, -4);
+  await passTo(-3);
+  await runOlder(`init fleet --prometheus ${world.prometheus.url} --port 0 ${TERMS}`).output();
+  const older = runOlder("start fleet");
+  await older.ready(/the portal is at (\S+);/, WAIT_MS);
+  await passTo(-2);
+  await reportOf(older, at(-3));
+  await older.stop();
+
+  const grown = [...smallFleet(), { ...smallFleet()[0]!, index: 200, hostname: "train-2" }];
+  await passTo(-1, grown);
+  await run(`init fleet ${TERMS}`);
+  const monitor = await world.start("fleet");
+  await passTo(26, grown);
+  expect(await reportOf(monitor, at(0))).to.equal("25 of 25 GPUs");
+  await monitor.ready(/saved the collateral report in (\S+)/, WAIT_MS);
+  await monitor.stop();
+  const summary = text("fleet/reports/2026-01/summary.txt");
+  expect(summary).to.contain("600,000.00");
+  process.stdout.write(await run(`audit fleet --hash ${hashIn(summary)}`));
+}
+
+/** The older monitor saves and mails a month, which this version serves, restates and audits. */
+async function upgradeFrom(build: string): Promise<void> {
+  const { world, path, text, run, runOlder, passTo } = await openStage(build, -1);
+  const doubles = openDoubles();
+  closing.add(() => doubles.close());
+  const mail = await doubles.mail();
 
   await passTo(0);
-  const terms = "--cost-per-gpu 30000 --commissioned 2025-02-01 --advance-rate 50 --lender 例示銀行 --borrower A&B";
+  const terms = `${TERMS} --advance-rate 50 --lender 例示銀行 --borrower A&B`;
   await runOlder(`init fleet --prometheus ${world.prometheus.url} --port 0 ${terms}`).output();
   const smtp = { host: "127.0.0.1", port: mail.port, from: "monitor@example.org" };
   writeFileSync(path("fleet/notify.json"), JSON.stringify({ smtp, recipients: [{ email: "lender@example.org" }] }));
@@ -48,7 +80,6 @@ async function upgradeFrom(build: string): Promise<void> {
   await passTo(26);
   await older.ready(/mailed the report for (2026-01)/, WAIT_MS);
   await older.stop();
-  const hashIn = (summary: string) => /^Certificate hash: (\w+)/m.exec(summary)![1]!;
   const oldHash = hashIn(text("fleet/reports/2026-01/summary.txt"));
   const oldPdf = readFileSync(path("fleet/reports/2026-01/collateral-report.pdf"));
 
@@ -96,5 +127,5 @@ if (import.meta.main) {
   const build = process.argv[2];
   if (build === undefined) throw new Error("give the folder of an older build, such as one in cache/compat");
   const interrupted = toldToEnd().then(() => Promise.reject(new Error("interrupted")));
-  await Promise.race([upgradeFrom(build), interrupted]).finally(() => closing.close());
+  await Promise.race([upgradeFrom(build).then(() => growFolderOf(build)), interrupted]).finally(() => closing.close());
 }
