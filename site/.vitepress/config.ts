@@ -12,7 +12,7 @@ import { gitHubMarkdown } from "./gitHubMarkdown.ts";
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const PAGES = join(ROOT, "site/cache/pages");
 /** The search leaves out the history and the translation, which repeat the manual's words. */
-const UNSEARCHED = ["CHANGELOG.md", "CHANGELOG-older.md", "README.ja.md"];
+const UNSEARCHED = ["CHANGELOG.md", "README.ja.md"];
 
 const base = `/${process.env.SITE_BASE ?? ""}/`.replace(/\/+/g, "/");
 const source = sourceAddress(process.env);
