@@ -1,9 +1,11 @@
 import { demand } from "../protocol/refusal.ts";
+import { demandNewBusiness } from "../protocol/released.ts";
 import { badValue, demandTyped } from "../wording/typed.ts";
 import { typedAddress } from "../wording/typedAddress.ts";
 import { amountFault, amountIn, wholeIn } from "../wording/typedAmount.ts";
 import type { Action, ActionContext, Field, Fields, Input, Plan } from "./action.ts";
 import type { Text } from "./figures.ts";
+import { isAlwaysNew } from "./newBusiness.ts";
 
 // The kinds of fields that many actions have, and how the texts of a command or a form become an action's input.
 
@@ -25,6 +27,8 @@ export async function readFields<Of extends Fields>(
 }
 
 export async function planFromTexts(action: Action, context: ActionContext, texts: Texts): Promise<Plan> {
+  // Nobody should have to correct the input of an action that is refused anyway.
+  if (isAlwaysNew(action)) demandNewBusiness(context.deployment);
   return await action.plan(context, await readFields(action.fields, context, texts));
 }
 

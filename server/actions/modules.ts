@@ -2,6 +2,7 @@ import { trial, type Contracts } from "../protocol/contracts.ts";
 import type { Module } from "../protocol/modules.ts";
 import { demand, Refusal } from "../protocol/refusal.ts";
 import type { Action, ActionContext } from "./action.ts";
+import { isAlwaysNew } from "./newBusiness.ts";
 
 /** The actions that begin new business in a module. All others must stay, because they lead to money coming out. */
 const OPENINGS: Readonly<Record<string, Module>> = {
@@ -25,10 +26,13 @@ export interface ModuleView {
   readonly isOpen: (module: Module) => boolean;
   /** Whether a module is open, or may still hold money. */
   readonly isInUse: (module: Module) => boolean;
+  /** Whether the deployment is an older one, which takes no new business. */
+  readonly isOlder: boolean;
 }
 
 /** Whether the portal lists an action. */
-export function isOffered({ group, name }: Action, { isOpen, isInUse }: ModuleView): boolean {
+export function isOffered({ group, name }: Action, { isOpen, isInUse, isOlder }: ModuleView): boolean {
+  if (isOlder && isAlwaysNew({ group, name })) return false;
   const opened = OPENINGS[`${group} ${name}`];
   if (opened !== undefined) return isOpen(opened);
   const module = GROUP_MODULES[group];
@@ -50,12 +54,4 @@ export async function demandAdmittedSeller(
 ): Promise<void> {
   const answer = await trial(market.requireForSale(seriesId));
   if (answer instanceof Refusal && answer.code === "Permit_Missing") throw answer;
-}
-
-/** Refuses a deposit to a vault that may not buy shares. */
-export async function demandOpenVault({ contracts, deployment }: ActionContext): Promise<void> {
-  demand((await contracts.gate.holderOf(deployment.addresses.vault)).listed, "Invest_VaultClosed", {
-    en: "This vault is closed to deposits. You can still redeem. Ask the platform when it opens.",
-    ja: "このボールトは預入を停止しています。償還は可能です。開始時期はプラットフォームに確認してください。",
-  });
 }

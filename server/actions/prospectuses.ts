@@ -17,6 +17,7 @@ import { VENDOR_TIE_WORDS, vendorTieText } from "../wording/papers/vendorTies.ts
 import type { Unit } from "../wording/refusals/telling.ts";
 import type { ActionContext, Effect, LateStep, Plan } from "./action.ts";
 import { sentence, time, type Figure, type Text } from "./figures.ts";
+import { demandRaised } from "./newBusiness.ts";
 import { bothLanguages, formatterOf, inCents } from "./operator/amounts.ts";
 import { seenUnder, unseen } from "./seen.ts";
 import { documentEffects } from "./sponsor/documents.ts";
@@ -112,6 +113,7 @@ export async function planNextVersion(
   const facility = context.contracts.facility(place.facility);
   const sponsor = await facility.sponsor();
   demand(sponsor === getAddress(context.account), "Prospectus_NotSponsor", WORDS.notSponsor(sponsor, context.account));
+  await demandRaised(context, place.facility);
   const unit = await unitOf(context, await facility.asset());
   const classes = Array.from({ length: Number(await facility.classCount()) }, async (_, index) => ({
     targetAssets: String((await facility.classAt(index)).terms.targetAssets),

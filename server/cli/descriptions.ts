@@ -23,9 +23,9 @@ export const DESCRIPTIONS = {
   govern: "make, propose, read, execute and cancel the calls of the roles, with a key or for a multisig",
   index: "quote, fix and show the daily price of a GPU-hour",
   intake: "accept readings for an oracle, without its keys; several can share the oracle's database",
-  invest: "invest in the tranches of facilities and in the income vault: buy, trade, lend and borrow",
+  invest: "invest in the tranches of facilities: buy, trade, lend and borrow",
   keeper:
-    "run everything that is due: record hours, invoice and collect rent, settle the compute market, pay investors, update values, test covenants, serve the vault, liquidate bad loans",
+    "run everything that is due: record hours, invoice and collect rent, settle the compute market, pay investors, update values, test covenants, liquidate bad loans",
   lessee: "sign a lease, get its invoices and pay them, also as a paying agent",
   measure: "measure how fast this machine is as an oracle; prints one JSON object per line",
   monitor: "record a fleet from its Prometheus, and make a monthly collateral report for its lender",
@@ -42,7 +42,7 @@ export const DESCRIPTIONS = {
   sponsor:
     "submit a deal, follow its approval and its raise, draw, and watch its payments; also for its operator and the staff",
   staff: "see what waits for the staff; rate lessees, set value curves and rule on disputes",
-  workout: "handle a deal in trouble: give it time, pay it off, settle a lost lot, or suspend the vault",
+  workout: "handle a deal in trouble: give it time, pay it off, or settle a lost lot",
 };
 
 export type CommandName = keyof typeof DESCRIPTIONS;

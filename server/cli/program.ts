@@ -78,11 +78,10 @@ function needsOwnFile({ name, heading }: (typeof COMMANDS)[number]): boolean {
 
 /** The `rackbond` command line: one folder here for each command. Given the name of a command, it has only that one. */
 export async function program(name = ""): Promise<Command> {
-  const { withFromAlias } = await import("./multisig/flags.ts");
   const commands: Command[] = [];
   for (const one of COMMANDS) {
     if (isCommand(name) && one.name !== name) continue;
-    const command = withFromAlias(await one.load()).helpGroup(one.heading);
+    const command = (await one.load()).helpGroup(one.heading);
     commands.push(needsOwnFile(one) ? command : withPortalDefault(command));
   }
   const root = rootOf(commands.map((command) => withExamples(withHelpLayout(command))));

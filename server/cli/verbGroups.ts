@@ -4,7 +4,6 @@ export const VERB_GROUPS: Readonly<Record<string, Readonly<Record<string, string
     "Read offers and holdings:": "facilities listing positions portfolio tax",
     "Hold shares:": "subscribe refund claim transfer free-seat",
     "Trade shares:": "book buy sell order orders fill cancel",
-    "Save in the income vault:": "vault deposit redeem cancel-redemption take buy-claim",
     "Borrow against shares:": "supply-collateral borrow repay withdraw-collateral claim-income repay-from-income",
     "Lend and liquidate:": "supply withdraw flag unflag bid",
     "Set up an account:": "mint recover",
@@ -47,7 +46,7 @@ export const VERB_GROUPS: Readonly<Record<string, Readonly<Record<string, string
   govern: {
     "Make and propose calls:": "functions call propose list show execute cancel",
     "Give and take roles:": "offices grant revoke replace renounce handover",
-    "Change the platform's settings:": "list-currency publish-rate list-publisher close-cover",
+    "Change the platform's settings:": "list-currency publish-rate list-publisher",
     "Work with a multisig:": "decode send",
   },
 };

@@ -66,7 +66,7 @@ const WORDS = {
 };
 
 export interface Stating {
-  /** The address of the contract that it is about, and how that is shown if it is the telemetry or the vault. */
+  /** The address of the contract that it is about, and how that is shown if it is the telemetry or an older vault. */
 
   readonly subject: string;
   readonly subjectName: Figure;

@@ -1,13 +1,6 @@
 import { ZeroAddress } from "ethers";
 
-import {
-  byPart,
-  hasStatement,
-  MACHINE_PARTS,
-  machineIn,
-  withMachine,
-  type Machine,
-} from "../../protocol/compute/machine.ts";
+import { byPart, MACHINE_PARTS, machineIn, withMachine, type Machine } from "../../protocol/compute/machine.ts";
 import { addressOf, bastionIn } from "../../protocol/compute/ssh.ts";
 import { sshKeyIn } from "../../protocol/compute/sshKey.ts";
 import { demand } from "../../protocol/refusal.ts";
@@ -25,13 +18,6 @@ import { LABELS, marketPlan } from "./plan.ts";
 
 export const HOST_GPU_COUNT = 8n;
 const BUYERS = { en: "Only these buyers", ja: "購入できるアカウント" };
-const NEWER_PROVIDER = {
-  label: { en: "Provider that you must run", ja: "必要なプロバイダー" },
-  after: {
-    en: "version 0.4.0 or later, because you describe the hosts",
-    ja: "バージョン0.4.0以降（ホストの仕様を申告するため）",
-  },
-};
 
 /** The text of a public key, which the command line reads from a file. No refusal repeats the text. */
 export const HOST_KEY: Field<string> = {
@@ -99,7 +85,6 @@ export async function hostingOf(context: ActionContext, input: Input<typeof HOST
     en: "A hosted series needs both --bastion and --host-key.",
     ja: "ホストを提供するシリーズには、踏み台サーバーとそのホスト鍵が必要です。",
   });
-  await handOverOf(context);
   return {
     hostGpuCount: gpusPerHost ?? HOST_GPU_COUNT,
     hasBuyerList: buyers !== undefined,
@@ -114,8 +99,6 @@ function bastionEffects({ endpoint, hostKey, daemon }: ReturnType<typeof bastion
     { label: BASTION_FIELDS.bastion.label, after: endpoint },
     { label: HOST_KEY.label, after: `…${sshKeyIn(hostKey)!.slice(-12)}` },
     { label: BASTION_FIELDS.daemon.label, after: daemon === ZeroAddress ? nobody : daemon },
-    // With a statement, `rent` expects the signals that an older provider does not give.
-    ...(hasStatement(hostKey) ? [NEWER_PROVIDER] : []),
     ...machineEffects(machineIn(hostKey)),
   ];
 }

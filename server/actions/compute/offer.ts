@@ -12,7 +12,7 @@ import { optional } from "../fields.ts";
 import { amount, figureText, percent, time, type Text } from "../figures.ts";
 import { countField, hourField, lengthIn, period } from "../quantities.ts";
 import { folded, leading } from "../ranks.ts";
-import { hasHandOver, hasTenthFee, marketOf } from "./book.ts";
+import { marketOf } from "./book.ts";
 import {
   assetsField,
   gpusField,
@@ -144,10 +144,10 @@ export function limitsFor(startAssets: bigint) {
   return { floor: (startAssets + 1n) / 2n, cap: 2n * startAssets };
 }
 
-/** The bond for an auction at the cap, and for so many spot hours at the start price. Only older markets bond those. */
-export function bondOf(offer: Offer, gpuCount: bigint, spotHourCount: bigint): bigint {
+/** The bond for an auction at the cap. Spot hours need none. */
+export function bondOf(offer: Offer): bigint {
   const { days, price, cap = limitsFor(price).cap, auctionGpus = 0n } = offer;
-  const soldAssets = auctionGpus * days * 24n * cap + max(gpuCount - auctionGpus, 0n) * spotHourCount * price;
+  const soldAssets = auctionGpus * days * 24n * cap;
   return bondFor(soldAssets, { refundCapBps: Number(offer.refundCap), penaltyBps: Number(offer.penalty) });
 }
 
@@ -162,6 +162,11 @@ export function powerEffect({ centsPerMWh }: Floor): Effect {
   );
   return { label: POWER_PRICE.label, after: { en: `${least} – ${most} USD/MWh`, ja: `${least}〜${most} USD/MWh` } };
 }
+
+const UNBOUND_BUYER = {
+  en: "A spot booking does not bind its buyer, who can leave at any time and pays only for the hours begun and one more. If the buyer complains, you do not get that fee.",
+  ja: "スポットの予約はGPU利用者を拘束しません。GPU利用者はいつでも停止でき、支払うのは開始済みの時間と、さらに1時間分だけです。苦情付きの停止では、この手数料は受け取れません。",
+};
 
 export const OFFER = defineAction({
   group: "compute",
@@ -178,9 +183,9 @@ export const OFFER = defineAction({
       centsPerMWh: [...(offer.powerPrice ?? powerPricesIn("0"))],
     };
     const hosting = await hostingOf(context, offer);
-    const bondAssets = offer.bond ?? bondOf(offer, gpuCount, (await hasHandOver(context)) ? 0n : offer.days * 24n);
+    const neededAssets = bondOf(offer);
+    const bondAssets = offer.bond ?? neededAssets;
     // The market checks this after it has taken the bond, so a trial without an allowance would not find it.
-    const neededAssets = bondOf(offer, gpuCount, 0n);
     demand(bondAssets >= neededAssets, "Compute_BondShort", { bondAssets, neededAssets });
     const seriesId = await market.seriesIdOf(terms);
     const country = toUtf8String(terms.country);
@@ -224,7 +229,7 @@ export const OFFER = defineAction({
         ...(hosting === undefined ? [] : hostingEffects(hosting)),
       ],
       warnings: [
-        ...(await bookingWarnings(context)),
+        UNBOUND_BUYER,
         {
           en: "The bond pays damages for hours that you do not deliver. You can withdraw the part that no sale needs.",
           ja: "提供できなかったGPU時間の補償は保証金から支払われます。販売に不要な分は引き出せます。",
@@ -263,20 +268,6 @@ export const OFFER = defineAction({
     });
   },
 });
-
-/** What a seller can count on after a spot sale. In a market without stops, that is the whole price. */
-async function bookingWarnings(context: ActionContext): Promise<Text[]> {
-  if (!(await hasHandOver(context))) return [];
-  const fee = (await hasTenthFee(context))
-    ? { en: "a tenth of the rest", ja: "残りの10分の1" }
-    : { en: "one more", ja: "さらに1時間分" };
-  return [
-    {
-      en: `A spot booking does not bind its buyer, who can leave at any time and pays only for the hours begun and ${fee.en}. If the buyer complains, you do not get that fee.`,
-      ja: `スポットの予約はGPU利用者を拘束しません。GPU利用者はいつでも停止でき、支払うのは開始済みの時間と、${fee.ja}だけです。苦情付きの停止では、この手数料は受け取れません。`,
-    },
-  ];
-}
 
 async function termsOf({ contracts, deployment, account, asset }: ActionContext, offer: Offer): Promise<SeriesTerms> {
   const { lot: lotId, from: fromAt, firstDevice: firstDeviceIndex, auctionGpus = 0n } = offer;

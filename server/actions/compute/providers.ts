@@ -1,7 +1,7 @@
 import { seriesName } from "../../protocol/compute/book.ts";
 import { demand } from "../../protocol/refusal.ts";
-import type { ProviderCheck, ProviderState, SeriesName } from "../../schemas/compute/series.ts";
-import type { ActionContext, PortalApi } from "../action.ts";
+import type { ProviderCheck, SeriesName } from "../../schemas/compute/series.ts";
+import type { ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
 
 // A browser cannot reach a seller's bastion, so a plan asks the portal's API whether a buyer would be let in.
@@ -19,7 +19,8 @@ export async function checkProviders(
   if (api === undefined) return [];
   let isUnchecked = false;
   for (const seriesId of new Set(bought.map(({ series }) => series.seriesId))) {
-    const [state, name] = [await stateOf(api, seriesId), seriesName(BigInt(seriesId))];
+    const { state } = await api.request<ProviderCheck>("GET", `v1/compute/series/${seriesId}/provider`);
+    const name = seriesName(BigInt(seriesId));
     demand(state !== "Down", "Compute_ProviderDown", {
       en: `The provider of series ${name}, which would let you in, is not running or cannot be reached. Choose another series, or try later.`,
       ja: `シリーズ${name}のプロバイダー（ログインを提供するサービス）が停止しているか、接続できません。別のシリーズを選ぶか、後でもう一度お試しください。`,
@@ -35,14 +36,4 @@ export async function checkProviders(
     isUnchecked ||= state === "NoSignals" || state === "Unchecked";
   }
   return isUnchecked ? [UNCHECKED] : [];
-}
-
-async function stateOf(api: PortalApi, seriesId: string): Promise<ProviderState> {
-  try {
-    return (await api.request<ProviderCheck>("GET", `v1/compute/series/${seriesId}/provider`)).state;
-  } catch (error) {
-    // An API of 0.4.0 or older lacks the route.
-    if ((error as { code?: unknown }).code === "Route_Unknown") return "Unchecked";
-    throw error;
-  }
 }

@@ -15,6 +15,7 @@ import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import { counted } from "../../protocol/plural.ts";
+import { demandNewBusiness } from "../../protocol/released.ts";
 import { chainTimeAt, defineAction, type ActionContext, type Input, type LateStep, type Plan } from "../action.ts";
 import { optional, switchField } from "../fields.ts";
 import { amount, figureText, sentence, time } from "../figures.ts";
@@ -40,10 +41,6 @@ const STOP_FEE = { en: "Fee", ja: "停止手数料" };
 const MUST_WATCH = {
   en: "If you are not let in, stop the allocation. Hours that have not begun are refunded, less one of them.",
   ja: "ログインできない場合は割り当てを停止してください。未開始の時間は、1時間分を除いて返金されます。",
-};
-const MUST_WATCH_OLDER = {
-  en: "If you are not let in, stop the allocation. Hours that have not begun are refunded, less a tenth of them, rounded up to whole hours.",
-  ja: "ログインできない場合は割り当てを停止してください。未開始の時間は、その10分の1（1時間単位に切り上げ）を除いて返金されます。",
 };
 
 /** The first hour for which so many hosts can still be bought and allocated. */
@@ -75,7 +72,8 @@ export async function rentPlan(
   key: string,
   { hasAskedSellers = false } = {},
 ): Promise<Plan> {
-  const market = await handOverOf(context);
+  demandNewBusiness(context.deployment);
+  const market = marketOf(context);
   const accessKey = sshKeyIn(key);
   demand(accessKey !== undefined, "Config_NoAccessKey", KEY_FAULTS.Weak);
   const hosts: { readonly place: number; readonly gpuCount: bigint }[] = [];
@@ -123,7 +121,7 @@ export async function rentPlan(
       ...purchases.map(({ untilAt }, at) => ({ label: numbered(DELETED, at, purchases), after: time(untilAt) })),
     ],
     warnings: [
-      (await hasTenthFee(context)) ? MUST_WATCH_OLDER : MUST_WATCH,
+      MUST_WATCH,
       ...(hasAskedSellers ? [] : context.api === undefined ? [UNCHECKED] : await checkProviders(context, purchases)),
       ...(await signingWarnings(context, "hour", () => purchases[0]!.fromAt)),
     ],

@@ -5,6 +5,7 @@ import { GPU_CATALOGUE } from "../../protocol/hardware/gpuModels.ts";
 import { listHostedGpus, type HostedGpu } from "../../protocol/hardware/keptRows.ts";
 import { gpusText, isOtherModel } from "../../protocol/hardware/modelNames.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
+import { demandNewBusiness } from "../../protocol/released.ts";
 import type { DeviceList, ListedModel } from "../../protocol/telemetry/deviceList.ts";
 import {
   lotArguments,
@@ -71,6 +72,7 @@ const WORDS = {
 /** Refuses what the registry would refuse later, such as a host whose key was revoked. */
 export async function planEnrolment(context: ActionContext, enrolling: Enrolling): Promise<EnrolmentPlan> {
   const { goal, list, lotId, isSiteNew = false } = enrolling;
+  if (goal.kind === "register" && lotId === undefined) demandNewBusiness(context.deployment);
   const { registry } = context.contracts;
   const siteId =
     goal.kind === "swap"

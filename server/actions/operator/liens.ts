@@ -1,6 +1,7 @@
 import { ZeroAddress } from "ethers";
 
 import { demand } from "../../protocol/refusal.ts";
+import { demandNewBusiness } from "../../protocol/released.ts";
 import { defineAction, stepOf, type ActionContext, type Plan } from "../action.ts";
 import { coverWarnings } from "./lapsingCovers.ts";
 import { lienOf } from "./lenders.ts";
@@ -30,6 +31,7 @@ const WORDS = {
 };
 
 export async function planLienOffer(context: ActionContext, lotId: bigint, holder: string): Promise<Plan> {
+  demandNewBusiness(context.deployment);
   const lien = await lienOf(context, lotId);
   const call = () => context.contracts.registry.offerLien.populateTransaction(lotId, holder);
   return {

@@ -14,6 +14,7 @@ import { counted } from "../../protocol/plural.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
 import type { LeaseTermsJson } from "../../protocol/leasing/drafts.ts";
+import { demandNewBusiness } from "../../protocol/released.ts";
 import { termsFromFields, USUAL, wholeTermOf } from "../../wording/draftFields.ts";
 import type { AnyObstacle } from "../../wording/obstacleWords.ts";
 import { badValue, demandTyped } from "../../wording/typed.ts";
@@ -22,7 +23,6 @@ import { typedDayStart } from "../../wording/typedTime.ts";
 import { chainTimeAt, type ActionContext, type Field, type Input } from "../action.ts";
 import { optional, textField, wholeField } from "../fields.ts";
 import type { Text } from "../figures.ts";
-import { NO_OWNERSHIP, takesOwnership } from "../sponsor/platform.ts";
 import { unitOf } from "../stablecoin/wallet.ts";
 import { formatterOf, typedAssets } from "./amounts.ts";
 
@@ -93,6 +93,7 @@ export async function proposeLoan(
   wishes: Input<typeof LOAN_FIELDS>,
   rent?: string,
 ) {
+  demandNewBusiness(context.deployment);
   const nowAt = await chainTimeAt(context);
   const draft =
     rent === undefined ? undefined : usualLease(context, lotId, rent, wishes.start ?? nowAt + BigInt(DAY_SEC));
@@ -172,7 +173,6 @@ async function tokenOfLoan(context: ActionContext, lotId: bigint, draftAsset: st
   const { contracts, deployment } = context;
   const { registry, leases, valuation } = contracts;
   const { modelId } = await registry.lot(lotId);
-  demand(await takesOwnership(context), "Deploy_OlderContracts", NO_OWNERSHIP);
   demand((await registry.lienHolder(lotId)) === ZeroAddress, "Loan_Obstacles", {
     en: `Lot ${lotId} is pledged already. It can secure a new loan once its facility has released it. Wait for that, or choose another lot.`,
     ja: `ロット${lotId}はすでに担保提供されています。新しい融資は、担保の解除後に申し込めます。解除を待つか、別のロットを選んでください。`,

@@ -112,8 +112,7 @@ export const COMMIT = defineAction({
     const [{ gpuCount, tdpW }, open] = [await lotIn(context, lotId), { ...event, openWh: String(openWh) }];
     const maxWh = mostOfferedWh({ gpuCount, tdpW }, open);
     demand(askedWh <= maxWh, "Power_BadEnergy", { maxWh });
-    const isFinal = await isOlder("power", power);
-    const soldCount = isFinal ? 0n : await soldGpuCount(context, lotId, event);
+    const soldCount = await soldGpuCount(context, lotId, event);
     demand(soldCount < gpuCount, "Power_NothingIdle", { lotId });
     const unsoldWh = mostOfferedWh({ gpuCount: gpuCount - soldCount, tdpW }, open);
     const offeredWh = askedWh < unsoldWh ? askedWh : unsoldWh;
@@ -147,11 +146,7 @@ export const COMMIT = defineAction({
         },
         leading({ label: earning, after: amount(mostAssets, context.asset), tone: "good" }),
       ],
-      warnings: [
-        kind === "Mining" ? mining : curtailing,
-        ...(offeredWh < askedWh ? [lowered] : []),
-        isFinal ? { en: "A commitment cannot be withdrawn.", ja: "応募は取り消せません。" } : taking,
-      ],
+      warnings: [kind === "Mining" ? mining : curtailing, ...(offeredWh < askedWh ? [lowered] : []), taking],
       preview: { eventId, lotId, kind, fromAt, untilAt, offeredWh, mwhPriceAssets, mostAssets },
       outcome: (receipts) => ({
         commitmentId: eventsIn(context, receipts).find((one) => one.name === "LotCommitted")?.args.commitmentId,

@@ -1,6 +1,7 @@
 import { PROGRAMME_KINDS, type Programme, type ProgrammeKind } from "../../schemas/power.ts";
 import { escrowAssets } from "../../protocol/power/amounts.ts";
 import { demand } from "../../protocol/refusal.ts";
+import { demandNewBusiness } from "../../protocol/released.ts";
 import { formatAssets, DAY_SEC, HOUR_SEC } from "../../protocol/units.ts";
 import { demandTyped } from "../../wording/typed.ts";
 import { typedNumber } from "../../wording/typedAmount.ts";
@@ -156,6 +157,7 @@ export function announcedAs({ events }: Programmes, { programmeId }: Programme, 
 
 /** Announces events that were checked, with one approval for all of them. */
 export async function announcePlan(context: ActionContext, { programmeId }: Programme, all: readonly Announcement[]) {
+  demandNewBusiness(context.deployment);
   const events = all.map((one) => ({ ...one, escrowAssets: escrowAssets(one.wantedWh, one.mwhPriceAssets) }));
   const paidAssets = events.reduce((sum, event) => sum + event.escrowAssets, 0n);
   const held = await holdingOf(context);

@@ -2,16 +2,15 @@ import { id } from "ethers";
 
 import { modelCallsOf } from "../../model/deal/creation.ts";
 import { symbolOf } from "../../model/dealFile.ts";
-import { demandCallPrices } from "../../older/callPrices.ts";
 import { earlyEndNotes, raiseEndOf } from "../../model/deal/raiseEnd.ts";
 import type { Role } from "../../schemas/access.ts";
 import { listableLeaseOf } from "../../protocol/financing/listing.ts";
 import { referenceDayOf } from "../../protocol/financing/referenceDay.ts";
 import { demand } from "../../protocol/refusal.ts";
+import { demandNewBusiness } from "../../protocol/released.ts";
 import { AUTHORITY_ROLES } from "../../protocol/roles.ts";
 import { chainTimeAt, stepOf, type ActionContext, type Call, type CallStep, type Plan } from "../action.ts";
 import { figureText, time, type Text } from "../figures.ts";
-import { formerLeasesBefore, formerWarnings } from "../formerLeases.ts";
 import { lendersOf } from "../operator/lenders.ts";
 import { clausesOf, type Clause } from "./callWords.ts";
 import { encodeCreation } from "./creation.ts";
@@ -103,9 +102,9 @@ async function facilityOnChain(
 
 /** An office proposes what it is asked for, or makes the calls whose delay is over. */
 export async function planApproval(context: ActionContext, dossier: Dossier): Promise<Plan> {
+  demandNewBusiness(context.deployment);
   const { account, contracts } = context;
   demandOpen(dossier);
-  await demandCallPrices(contracts, dossier.deal.callPricesBps);
   const request = await requestOf(context, dossier);
   demand(request !== undefined, "Application_NotReady", {
     en: "There is nothing to approve until the operator has named the lots and opened their leases. Ask the operator to do that.",
@@ -148,7 +147,6 @@ export async function planApproval(context: ActionContext, dossier: Dossier): Pr
     effects: clauses.map(({ label, text }) => ({ label, after: text })),
     warnings: [
       ...(await differencesOf(context, dossier)),
-      ...formerWarnings(await formerLeasesBefore(context, listings, dossier.asset)),
       ...(await compareLeaseTimes(context, dossier.deal, listings)),
       ...callWarnings(dossier.deal),
       ...earlyEndNotes(dossier.deal),

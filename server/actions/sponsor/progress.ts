@@ -11,7 +11,6 @@ import { fundingEndAt } from "../due/fundingEnd.ts";
 import { recordOf } from "../operator/price.ts";
 import { chainTimeAt, type ActionContext, type Plan } from "../action.ts";
 import type { Text } from "../figures.ts";
-import { strayLeaseWarnings } from "../formerLeases.ts";
 import { PUBLISH } from "../prospectuses.ts";
 import { formatterOf } from "../operator/amounts.ts";
 import { drawOnLot, pledgeLot, START_ACTIONS } from "../operator/financing.ts";
@@ -94,8 +93,7 @@ export async function progressOf(context: ActionContext, dossier: Dossier): Prom
       await setupStage(context, dossier, state),
       ...(await facilityStages(context, dossier, facility, state)),
     ];
-    const stray = await strayLeaseWarnings(context, facility);
-    return { stages, warnings: [...stray, ...(state === "Raising" ? await differencesOf(context, dossier) : [])] };
+    return { stages, warnings: state === "Raising" ? await differencesOf(context, dossier) : [] };
   }
   if (closing !== null)
     return ended({
@@ -106,7 +104,7 @@ export async function progressOf(context: ActionContext, dossier: Dossier): Prom
   const later = (["prospectus", "raise", "draw"] as const).map((name): Stage => ({ name, state: "waiting" }));
   return {
     stages: [...(await approvalStages(context, dossier)), await setupStage(context, dossier), ...later],
-    warnings: [...(await ownerWarnings(context, deal)), ...(await differencesOf(context, dossier))],
+    warnings: [...ownerWarnings(deal), ...(await differencesOf(context, dossier))],
   };
 }
 

@@ -15,6 +15,7 @@ import { printable } from "../../protocol/printable.ts";
 import { counted } from "../../protocol/plural.ts";
 import type { ActionContext, Plan } from "../action.ts";
 import { exitFormatterOf } from "../earlyExit.ts";
+import { demandRaised } from "../newBusiness.ts";
 import { fetchVersions, planVersion } from "../prospectuses.ts";
 import { listedDocuments } from "./documents.ts";
 import { differencesOf, inToken, type Dossier } from "./dossier.ts";
@@ -35,6 +36,7 @@ export async function planProspectus(
     en: "This needs a facility that the issuer has created, and that has no prospectus yet. Publish a later version from a file of your own.",
     ja: "作成済みで、目論見書がまだない案件が必要です。次の版は、ご自身のファイルから公開してください。",
   });
+  await demandRaised(context, facility);
   const documents = await listedDocuments(context, dossier, added);
   const budgets = budgetRowsOf(dossier.deal, dossier.lotIds, unit.decimalCount);
   const vendorTies = vendorTiesOf(dossier.deal, (assets) => inToken(dossier, assets));

@@ -100,7 +100,7 @@ async function impactOn(
   const lotValue = await answerOr(lotValueOf(valuation), undefined);
   const lotIds = lotValue === undefined ? [] : shownIds;
   const priceOf = lotValue === undefined ? valuation.classPriceWad : valuation.exitPriceWad;
-  const valueLot = (await lacksWorkout("vault", vault)) ? "appraise" : "appraiseBeforeFixedFees";
+  const valueLot = vault !== undefined && (await lacksWorkout("vault", vault)) ? "appraise" : "appraiseBeforeFixedFees";
   const classes = Array.from({ length: Number(await facility.classCount()) }, (_, index) => index);
   const blockTag = await context.provider.getBlockNumber();
   const owedAssets = sum(await Promise.all(classes.map((index) => facility.owedAssets(index, { blockTag }))));

@@ -1,69 +1,30 @@
 import type { Interface } from "ethers";
 
-import { lacksWorkout } from "../../older/marks.ts";
-import { utcText } from "../../protocol/calendar.ts";
-import { INTERFACES, contractsAt } from "../../protocol/contracts.ts";
-import { DAY_SEC } from "../../protocol/seconds.ts";
+import { interfacesOf } from "../../protocol/contracts.ts";
+import { isOlderSystem } from "../../protocol/released.ts";
 import type { ActionContext, Call } from "../action.ts";
 import type { Text } from "../figures.ts";
 
-// A proposal is public for a day or more, and a vault pays a redemption after an hour. So whoever reads of a markdown
-// can leave at the old value, unless the guardian has suspended the vault's fills.
-
-/** How long a suspension lasts, and how long fills are open before the next. */
-const SUSPENSION_SEC = 3 * DAY_SEC;
+// A proposal is public for a day or more. Whoever reads of a markdown can borrow at the old value until then.
 
 type Chain = Pick<ActionContext, "contracts" | "deployment" | "provider">;
 
 const LOWER = {
-  en: "This proposal can lower values. Until it is executed, markets lend and vaults buy at the old ones. The guardian can stop that with `rackbond govern call markets.pauseBorrowing MARKET` and `rackbond govern call vault.pause`.",
-  ja: "この提案は評価額を下げる可能性があります。実行までは、従来の評価額で市場の貸付とボールトの購入が続きます。ガーディアンは `rackbond govern call markets.pauseBorrowing MARKET` と `rackbond govern call vault.pause` で停止できます。",
+  en: "This proposal can lower values. Until it is executed, markets lend at the old ones. The guardian can stop that with `rackbond govern call markets.pauseBorrowing MARKET`.",
+  ja: "この提案は評価額を下げる可能性があります。実行までは、従来の評価額で市場の貸付が続きます。ガーディアンは `rackbond govern call markets.pauseBorrowing MARKET` で停止できます。",
+};
+const OLDER_VAULT = {
+  en: "If a vault of this deployment has depositors, those who read the proposal can leave within an hour, at the cost of those who stay. From version 0.4.0 on, the guardian can stop that for three days with `rackbond govern call vault.suspend`.",
+  ja: "このデプロイのボールトに預入者がいる場合、提案を見た預入者は1時間以内に償還でき、損失は残る預入者が負担します。バージョン0.4.0以降では、ガーディアンが `rackbond govern call vault.suspend` で3日間停止できます。",
 };
 export const WITHDRAWAL = {
   en: "Without a rating, this lessee's dark or unattested lots count as nothing in every facility, except that listed lots stay in doubt on contracts from 0.5.0 on. Where they count as nothing, loans on their tranches can be liquidated for very little. Withdraw a rating because the lessee fails, not to end the doubt about a lot whose rent is paid.",
   ja: "格付けがなくなると、このリース先の停止中または未証明のロットは、すべての案件でゼロと評価されます（0.5.0以降のコントラクトでは、条件に記載されたロットは疑義のままです）。ゼロと評価されると、そのトランシェを担保とする借入は、ごく低い価格で清算されるおそれがあります。撤回はリース先が支払えない場合に限ってください。",
 };
 
-/** Says what the guardian can pause before a markdown, and when each vault needs a suspension. */
-export async function markdownAdvice({ deployment, provider }: Chain, nowAt: number, readyAt: number): Promise<Text[]> {
-  const { addresses, vaults = [] } = deployment;
-  const advice = [LOWER];
-  for (const { code, address } of [{ code: "", address: addresses.vault }, ...vaults]) {
-    const { vault } = contractsAt({ ...addresses, vault: address }, provider);
-    if ((await vault.totalSupply()) === 0n) continue;
-    const untilAt = (await lacksWorkout("vault", vault)) ? undefined : Number(await vault.suspendedUntilAt());
-    advice.push(adviceOf(`vault${code}`, untilAt, nowAt, readyAt));
-  }
-  return advice;
-}
-
-function adviceOf(name: string, untilAt: number | undefined, nowAt: number, readyAt: number): Text {
-  const withRisk = (en: string, ja: string) => ({
-    en: `Depositors of ${name} who read the proposal can leave within an hour, at the cost of those who stay. ${en}`,
-    ja: `提案を見た${name}の預入者は1時間以内に償還でき、損失は残る預入者が負担します。${ja}`,
-  });
-  if (untilAt === undefined)
-    return withRisk(
-      "That vault is from before version 0.4.0 and cannot be suspended, so execute the proposal as early as you can.",
-      "バージョン0.4.0より前のボールトは停止できないため、できるだけ早く実行してください。",
-    );
-  const [end, next] = [utcText(BigInt(untilAt)), utcText(BigInt(untilAt + SUSPENSION_SEC))];
-  if (untilAt > readyAt)
-    return {
-      en: `Execute the proposal before ${end}, when the suspension of ${name} ends.`,
-      ja: `${name}の停止が終わる${end}より前に実行してください。`,
-    };
-  const command = `\`rackbond govern call ${name}.suspend\``;
-  if (untilAt + SUSPENSION_SEC > nowAt)
-    return withRisk(
-      `The last suspension does not cover the delay. If the change can wait, have the guardian run ${command} from ${next} on, and propose it then.`,
-      `前回の停止は待機期間より先に終わります。待てる場合は、${next}以降にガーディアンが${command}を実行してから提案してください。`,
-    );
-  const isLate = readyAt >= nowAt + SUSPENSION_SEC;
-  return withRisk(
-    `Have the guardian run ${command} first, or at once if the proposal is sent. A suspension lasts three days${isLate ? ", so this proposal needs an earlier time" : ""}.`,
-    `先にガーディアンが${command}を実行してください。停止は3日間です。${isLate ? "提案の実行時刻を早める必要があります。" : ""}`,
-  );
+/** Says what the guardian can pause before a markdown. */
+export function markdownAdvice({ deployment }: Pick<Chain, "deployment">): Text[] {
+  return isOlderSystem(deployment.addresses) ? [LOWER, OLDER_VAULT] : [LOWER];
 }
 
 /** Whether a call makes any input of the values worse than it is now. */
@@ -73,7 +34,7 @@ export async function isMarkdown(chain: Chain, { to, data }: Call): Promise<bool
     (one) => chain.deployment.addresses[one]?.toLowerCase() === to.toLowerCase(),
   );
   if (kind === undefined) return false;
-  const code: Interface = INTERFACES[kind];
+  const code: Interface = interfacesOf(chain.deployment.addresses)[kind];
   const { name, args } = code.parseTransaction({ data })!;
   const values: unknown[] = args.toArray(true);
   switch (name) {

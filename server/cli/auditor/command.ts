@@ -123,7 +123,7 @@ export function auditorCommand(): Command {
   );
   reading("access", "list who may call each restricted function, and after which delay", listAccess);
   sending("statement", "sign a statement, record it on the chain, and publish its text", recordStatement)
-    .requiredOption("--subject <what>", "telemetry, vault, or the address or name of a facility")
+    .requiredOption("--subject <what>", "telemetry, or the address or name of a facility")
     .addOption(new Option("--opinion <opinion>", "your opinion").choices(OPINIONS).makeOptionMandatory())
     .requiredOption(...FINDINGS)
     .option(...INVOICES)

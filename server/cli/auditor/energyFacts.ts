@@ -9,7 +9,7 @@ import {
   type EnergyFacts,
 } from "../../model/energy/facts.ts";
 import { min } from "../../protocol/bigints.ts";
-import { contractsAt, INTERFACES, type Contracts } from "../../protocol/contracts.ts";
+import { contractsAt, interfacesOf, type Contracts } from "../../protocol/contracts.ts";
 import type { PublicDeployment } from "../../protocol/deployment.ts";
 import { jsonFields, type EventName, type NamedEvent } from "../../protocol/eventJson.ts";
 import { filingAt } from "../../protocol/filingAt.ts";
@@ -78,7 +78,7 @@ function eventReader(provider: Provider, deployment: Place, facility: string, to
     keys?: readonly (string | bigint)[],
     place: 1 | 2 = 1,
   ) => {
-    const abi: Interface = INTERFACES[contract];
+    const abi: Interface = interfacesOf(deployment.addresses)[contract];
     const hashes = names.map((name) => abi.getEvent(name)!.topicHash);
     const values = [...new Set(keys)].map((key) => toBeHex(key, 32));
     const filters: (string[] | null)[][] = keys === undefined ? [[hashes]] : [];

@@ -38,10 +38,9 @@ export async function recordStatement(context: VerbContext, options: StatementOp
   const api = openApi(options, context.provider);
   await api.answer("GET", "/v1/statements?limit=1"); // nothing is recorded whose text could not be published
   const { subject: given, opinion } = options;
-  const subject =
-    given === "telemetry" || given === "vault"
-      ? deployment.addresses[given]
-      : await checkedFacility(context, (await facilityNamed(api, given)).address, given);
+  // Only an older deployment has a vault.
+  const contract = given === "telemetry" || given === "vault" ? deployment.addresses[given] : undefined;
+  const subject = contract ?? (await checkedFacility(context, (await facilityNamed(api, given)).address, given));
   const toEpoch = options.to ?? pinned(context, "toEpoch", await contracts.telemetry.lastEpoch());
   const fromEpoch = options.from ?? toEpoch - DAY_HOURS + 1n;
   const stating = { subject, subjectName: subject, fromEpoch, toEpoch, opinion, findings: written };

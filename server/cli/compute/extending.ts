@@ -9,6 +9,7 @@ import { unfinishedIn, type Placed } from "../../protocol/compute/allocations.ts
 import { AHEAD_HOUR_COUNT, nextHourAt } from "../../protocol/compute/sale.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
+import { isOlderSystem } from "../../protocol/released.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 
 // How `watch` extends a rental hour by hour. What was spent is read from the chain, so a restart does not renew the budget.
@@ -61,6 +62,7 @@ export async function outlookOf(
     .find((one) => one.fromAt === endAt && one.untilAt === endAt + HOUR_SEC && one.gpuCount >= gpuCount);
   if (right !== undefined && right.priceAssets * gpuCount <= leftAssets) return { plan: await planOf({ right }) };
 
+  if (isOlderSystem(context.deployment.addresses)) return blocked("this deployment takes no new business");
   const saleEndAt = nextHourAt(market.nowAt) + BigInt(AHEAD_HOUR_COUNT) * HOUR_SEC;
   if (endAt >= saleEndAt) return {};
   if (series.isPaused) return blocked("its seller has paused the sales");

@@ -94,22 +94,16 @@ export const MATCH = {
   buyer: optional(addressField({ en: "Buyer", ja: "GPU利用者" }, "also series whose list of buyers has this account")),
 };
 
-/** What the command reads of an answer. An older API tells no records, and a newer one may tell more. */
-const {
-  purchases: { items: PURCHASE },
-  silentSeriesCount,
-  hostGpuCounts,
-} = MatchSchema.properties;
+/** What the command reads of an answer. */
 const AnswerSchema = Type.Object({
-  ...Type.Pick(MatchSchema, ["isMatched", "seriesCount", "mostGpuCount"]).properties,
+  ...Type.Pick(MatchSchema, ["isMatched", "seriesCount", "mostGpuCount", "silentSeriesCount", "hostGpuCounts"])
+    .properties,
   purchases: Type.Array(
-    Type.Object({
-      ...Type.Pick(PURCHASE, ["seriesId", "fromAt", "untilAt", "gpuCount"]).properties,
-      lotRecord: Type.Optional(PURCHASE.properties.lotRecord),
-    }),
+    Type.Object(
+      Type.Pick(MatchSchema.properties.purchases.items, ["seriesId", "fromAt", "untilAt", "gpuCount", "lotRecord"])
+        .properties,
+    ),
   ),
-  silentSeriesCount: Type.Optional(silentSeriesCount),
-  hostGpuCounts: Type.Optional(hostGpuCounts),
 });
 
 type Answer = Static<typeof AnswerSchema>;
@@ -128,7 +122,7 @@ export async function shownMatch(context: ActionContext, { buyer, ...request }: 
       lotId: purchases[at]!.series.lotId,
       hasBastion: hasBastion(seriesOf(market, one.seriesId)),
     })),
-    lots: [...lots].flatMap(([lotId, record]) => (record === undefined ? [] : recordRow(lotId, record))),
+    lots: [...lots].flatMap(([lotId, record]) => recordRow(lotId, record)),
     machines: machineRows(purchases.map(({ series }) => seriesOf(market, series.seriesId))),
   };
 }
@@ -157,7 +151,7 @@ export async function matched(
   context: ActionContext,
   request: Request,
   buyer = context.account,
-): Promise<(Purchase & { readonly lotRecord: LotRecord | undefined })[]> {
+): Promise<(Purchase & { readonly lotRecord: LotRecord })[]> {
   const { model, gpus, price, interconnect, evidence, efficiency, oneSite, unbroken } = request;
   if (context.api === undefined)
     throw new Failure("Config_NoApi", "matching needs the address of a portal or an API; give it with --api");
@@ -181,9 +175,8 @@ export async function matched(
     isOneSite: oneSite,
     isUnbroken: unbroken,
     minAvailabilityBps: request.availability,
-    // An older API refuses parameters that it does not know.
-    allowsSilent: request.silent === true || undefined,
-    isHosted: request.hosted === true || undefined,
+    allowsSilent: request.silent,
+    isHosted: request.hosted,
     buyer: isListed ? buyer : undefined,
   });
   if (!match.isMatched)
@@ -212,7 +205,7 @@ function hasBastion({ hosting }: Series): boolean {
   return hosting !== undefined && bastionIn(hosting.bastion.endpoint, hosting.bastion.hostKey) !== undefined;
 }
 
-function lackOf({ seriesCount, mostGpuCount, silentSeriesCount: silentCount = 0, hostGpuCounts: sizes = [] }: Answer) {
+function lackOf({ seriesCount, mostGpuCount, silentSeriesCount: silentCount, hostGpuCounts: sizes }: Answer) {
   return [
     `${seriesCount} series fit it, with ${mostGpuCount} GPUs free in the tightest hour; ask for less, or allow more`,
     ...(sizes.length > 0 ? [`series with a bastion sell whole hosts of ${sizes.join(" or ")} GPUs`] : []),

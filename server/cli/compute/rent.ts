@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { chainTimeAt, type Input, type Plan } from "../../actions/action.ts";
-import { bookOf, handOverOf, seriesOf } from "../../actions/compute/book.ts";
+import { bookOf, seriesOf } from "../../actions/compute/book.ts";
 import type { Purchase } from "../../actions/compute/buying.ts";
 import { SERIES } from "../../actions/compute/fields.ts";
 import { AS_STATED, machineText } from "../../actions/compute/machine.ts";
@@ -20,6 +20,7 @@ import { utcText } from "../../protocol/calendar.ts";
 import { accessOf, allocationIn, unfinishedIn, type Placed } from "../../protocol/compute/allocations.ts";
 import { seriesName, type Series } from "../../protocol/compute/book.ts";
 import { machineIn } from "../../protocol/compute/machine.ts";
+import { demandNewBusiness } from "../../protocol/released.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import { plainLines } from "../printer.ts";
 import type { VerbContext, VerbResult } from "../verb.ts";
@@ -43,9 +44,6 @@ export const RENT_FIELDS = {
 
 type Request = Input<typeof RENT_FIELDS>;
 
-const UNCHECKED =
-  "its provider cannot be checked. It is too old to tell whether it is running, or was never started, so you may pay for a host that does not open";
-
 /** Newer sshd shut an address out after a few quick logins that fail. */
 const RETRY_MS = 3_000;
 const ALLOCATIONS_AT_ONCE = 4;
@@ -55,7 +53,7 @@ const NEARLY_SEC = 120n;
 const STOP_SEC = 30n;
 
 export async function rent(context: VerbContext, request: Request, options: KeyOptions): Promise<VerbResult> {
-  await handOverOf(context);
+  demandNewBusiness(context.deployment);
   const folder = folderOf(options);
   const purchases = await purchasesOf(context, request);
   const scratch = plainPath(mkdtempSync(join(tmpdir(), "rackbond-")));
@@ -68,7 +66,7 @@ export async function rent(context: VerbContext, request: Request, options: KeyO
     for (const series of new Set(offers)) {
       const note = (text: string) => process.stderr.write(`Note on series ${seriesName(series.seriesId)}: ${text}.\n`);
       if (isSimulated(context.deployment, series)) note(SIMULATED);
-      else if (!(await checkSeller(scratch, series))) note(UNCHECKED);
+      else await checkSeller(scratch, series);
     }
     const plan = withMachines(
       await rentPlan(context, purchases, identity.accessKey, { hasAskedSellers: true }),

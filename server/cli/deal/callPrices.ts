@@ -55,7 +55,7 @@ export function writeCallPrices(file: string, isJson: boolean): void {
     ...summariseCallPrices(deal),
     yieldToWorstOf(deal)?.text.en,
     isChanged ? `Wrote ${callPricesBps.length} call prices into ${file}.` : `${file} has these call prices already.`,
-    "Run this again after each change of the deal. Deployments of version 0.9.0 or earlier refuse a table.",
+    "Run this again after each change of the deal.",
   );
   process.stdout.write(isJson ? `${jsonText({ file, isChanged, callPricesBps })}\n` : plainLines(lines));
 }

@@ -6,7 +6,7 @@ import { isHexString, ZeroHash, type Interface, type Log, type TransactionReceip
 import type { Call } from "../../actions/action.ts";
 import { apiAt } from "../../base/apiClient.ts";
 import { Failure } from "../../base/failure.ts";
-import { INTERFACES } from "../../protocol/contracts.ts";
+import { interfacesOf } from "../../protocol/contracts.ts";
 import { minedReceipt } from "../../protocol/mined.ts";
 import { carriesCalls, hasInnerFailure, hasInnerSuccess } from "../../protocol/safe.ts";
 import { withPlace, type PlaceOptions } from "../commandContext.ts";
@@ -96,7 +96,7 @@ async function check({ provider, deployment }: ChainContext, hashes: string[], o
       `Waiting: no hash was given for call ${calls.length - left.length + 1} of ${calls.length}.`,
     );
   await settle(options, deployment.chainId, from, calls, receipts[0]!);
-  const events = receipts.flatMap(({ logs }) => logs).flatMap(eventOf);
+  const events = receipts.flatMap(({ logs }) => logs).flatMap((log) => eventOf(deployment, log));
   const shown = events.slice(-SHOWN_EVENT_COUNT).map(({ name, args }) => {
     const ids = Object.entries(args).filter(([field]) => field.endsWith("Id"));
     return [name, ...ids.map(([field, value]) => `${field} ${String(value)}`)].join(", ");
@@ -130,8 +130,11 @@ function settle(options: Options, chainId: number, from: string, calls: readonly
   });
 }
 
-function eventOf(log: Log): { address: string; name: string; args: Record<string, unknown> }[] {
-  for (const known of Object.values<Interface>(INTERFACES)) {
+function eventOf(
+  { addresses }: ChainContext["deployment"],
+  log: Log,
+): { address: string; name: string; args: Record<string, unknown> }[] {
+  for (const known of Object.values<Interface>(interfacesOf(addresses))) {
     const inputs = known.getEvent(log.topics[0] ?? ZeroHash)?.inputs;
     if (inputs?.filter(({ indexed }) => indexed).length !== log.topics.length - 1) continue;
     const { name, args } = known.parseLog(log)!;

@@ -47,10 +47,7 @@ export function withKeyless(command: Command): Command {
     // Otherwise the key in the environment would send what was meant for a file.
     const stray = options.find((option) => command.getOptionValue(option.attributeName()) !== undefined);
     if (stray !== undefined && command.getOptionValue("as") === undefined)
-      throw new Failure(
-        "Config_SafeFile",
-        `${stray.long!} needs the Safe's address in ${accountFlagOf(command)}; add that option`,
-      );
+      throw new Failure("Config_SafeFile", `${stray.long!} needs the Safe's address in --as; add that option`);
     removeOwnPrefix(command);
   });
 }
@@ -79,20 +76,6 @@ export function withoutKeyless(command: Command, causeAndRemedy: string): Comman
       throw new Failure("Config_NeedsKey", causeAndRemedy);
     }),
   );
-}
-
-/** Makes `--from` another name of `--as`, in all verbs where it does not mean a time or a facility. */
-export function withFromAlias(command: Command): Command {
-  command.commands.forEach(withFromAlias);
-  const [as, from] = ["--as", "--from"].map((flag) => command.options.find(({ long }) => long === flag));
-  if (as === undefined || as.mandatory || from !== undefined) return command;
-  const alias = new Option("--from <address>", "the same as --as").hideHelp(as.hidden).helpGroup(HEADING);
-  alias.attributeName = () => "as";
-  return command.addOption(alias.argParser(as.parseArg!));
-}
-
-function accountFlagOf({ options }: Command): string {
-  return options.findLast((option) => option.attributeName() === "as")!.long!;
 }
 
 function accountOption(command: Command): Option {

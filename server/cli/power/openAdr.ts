@@ -23,6 +23,7 @@ import {
 import { reportOf } from "../../protocol/power/openAdrReport.ts";
 import { overriding, requestOf, type Agreed } from "../../protocol/power/request.ts";
 import { Refusal } from "../../protocol/refusal.ts";
+import { demandNewBusiness } from "../../protocol/released.ts";
 import { POWER_REFUSALS } from "../../wording/refusals/power.ts";
 import { sentenceOf } from "../../wording/refusals/telling.ts";
 import { epochStartAt } from "../../protocol/units.ts";
@@ -42,6 +43,7 @@ export interface Fetching {
 
 /** Announces each of the server's events that the chain does not have, the earliest first. Says why others are not. */
 export async function fetchedPlan(context: ActionContext, ven: Ven, fetching: Fetching): Promise<Plan> {
+  demandNewBusiness(context.deployment);
   const { programme } = fetching;
   demandPayer(context, programme);
   const book = await readProgrammes(context);

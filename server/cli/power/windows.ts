@@ -38,19 +38,7 @@ export function writeWindows(
   const others = readWindows(file).filter(({ lotId }) => !lotIds.includes(lotId));
   const windows = [...others, ...own].filter(({ endEpoch }) => endEpoch > epochOf(nowAt - KEPT_SEC));
   replaceFileSync(file, windowsText(windows), 0o644);
-  warnOfOlderAgents(file, windows);
   return windows;
-}
-
-/** Says if a file has `firmDevices`. An agent before 0.4.0 then refuses all its rows, also those of other lots. */
-function warnOfOlderAgents(file: string, windows: readonly CommittedWindow[]): void {
-  const lotIds = new Set(windows.filter(({ firmDevices }) => firmDevices !== undefined).map(({ lotId }) => lotId));
-  if (lotIds.size === 0) return;
-  process.stderr.write(
-    `Warning: agents and gateways older than 0.4.0 cannot read ${file}, because it names GPUs that are sold without flexibility (lot ${[...lotIds].join(", ")}). ` +
-      "A running one would keep its earlier windows, and a restarted one would fail. Upgrade them before you give them this file. " +
-      "Those of other lots can get a file of their own instead: rackbond power windows --lots IDS --windows NEW_FILE\n",
-  );
 }
 
 /**

@@ -32,16 +32,15 @@ export interface Creation {
   readonly facilityNumber?: number | undefined;
   /** The lots and leases that the facility lists; none by default. */
   readonly listings?: readonly Listing[];
-  /** The factory is of the older contracts, and takes no terms. */
-  readonly isOlderFactory?: boolean;
 }
 
 /**
- * The call to the factory. It is the oldest function that takes the deal, so that it suits older factories. A purchase
- * without listed lots leaves its owner undeclared, which the commands warn of.
+ * The call to the factory. It is the oldest function that takes the deal, because a stored application is compared
+ * with the call that created its facility. A purchase without listed lots leaves its owner undeclared, which the commands
+ * warn of.
  */
 export function creationOf(creation: Creation): string {
-  const { addresses, deal, terms, asset = addresses.asset, listings = [], isOlderFactory = false } = creation;
+  const { addresses, deal, terms, asset = addresses.asset, listings = [] } = creation;
   const code = deal.currency?.code ?? "USD";
   if (code !== "USD" && asset.toLowerCase() === addresses.asset.toLowerCase())
     throw new Error(
@@ -50,7 +49,7 @@ export function creationOf(creation: Creation): string {
   const { facilities } = INTERFACES;
   const settings = settingsOf(creation);
   const listed = listedTerms(addresses.bonds, listings, terms.datesAt, deal.letting && lettingRulesOf(deal.letting));
-  const isPurchase = terms.ownership === "purchase" && listings.length > 0 && !isOlderFactory;
+  const isPurchase = terms.ownership === "purchase" && listings.length > 0;
   if (isPurchase || terms.ownership === "loan") {
     const borrower = isPurchase ? ZeroAddress : (creation.borrower ?? creation.sponsor);
     return facilities.encodeFunctionData("createWithOwnership", [
@@ -63,9 +62,7 @@ export function creationOf(creation: Creation): string {
   }
   if (hasDebtTerms(terms))
     return facilities.encodeFunctionData("createWithDebtTerms", [settings, listed, debtTermsOf(creation)]);
-  return isOlderFactory
-    ? facilities.encodeFunctionData("create", [settings])
-    : facilities.encodeFunctionData("createWithTerms", [settings, listed]);
+  return facilities.encodeFunctionData("createWithTerms", [settings, listed]);
 }
 
 /**

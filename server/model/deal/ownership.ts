@@ -82,6 +82,6 @@ export function noteBalloon({ classes }: Pick<Deal, "classes">): string | false 
 /** The risk of a purchase's call date, and its remedy. */
 export function buyOutNote({ callableMonth, callPricesBps }: Pick<Deal, "callableMonth" | "callPricesBps">): string {
   if (callPricesBps !== undefined)
-    return `From month ${callableMonth} the sponsor can buy the investors out at the greater of the appraised value and the table of call prices: see the yield to worst. No vault may hold this equity.`;
+    return `From month ${callableMonth} the sponsor can buy the investors out at the greater of the appraised value and the table of call prices: see the yield to worst.`;
   return `From month ${callableMonth} the sponsor can buy the investors out at the appraised value, which can be far less than their rent and hardware would bring: see the yield to worst. Leave callableMonth out, unless the equity's holders control the sponsor.`;
 }

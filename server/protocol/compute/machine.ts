@@ -39,8 +39,3 @@ export function machineIn(hostKey: string): Machine {
   const stated = fieldsIn(hostKey.split(MARK)[1] ?? "");
   return byPart((part) => (isStatement(part, stated[part]) ? stated[part] : null));
 }
-
-/** Whether the seller describes its hosts. That came with version 0.4.0, and needs a provider that gives signals. */
-export function hasStatement(hostKey: string): boolean {
-  return hostKey.includes(MARK);
-}

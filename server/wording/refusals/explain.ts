@@ -6,6 +6,7 @@ import { CAPITAL } from "./explanations/capital.ts";
 import { FACILITIES } from "./explanations/facilities.ts";
 import { HARDWARE } from "./explanations/hardware.ts";
 import { LEASES } from "./explanations/leases.ts";
+import { OLDER_VAULT } from "./explanations/olderVault.ts";
 import { READINGS } from "./explanations/readings.ts";
 import { REPORTS } from "./explanations/reports.ts";
 import { REQUESTS } from "./explanations/requests.ts";
@@ -18,7 +19,7 @@ import { sentenceOf, type Sentences } from "./telling.ts";
 // amounts, which the portal translates. The others have English texts in ./explanations: a key there is one or more
 // codes, and `{name}` stands for a fact. Such a text leaves the remedy out if the refusal has the fact `remedy`.
 
-const TABLES = [ACCESS, AUDITS, CAPITAL, FACILITIES, HARDWARE, LEASES, READINGS, REPORTS, REQUESTS];
+const TABLES = [ACCESS, AUDITS, CAPITAL, FACILITIES, HARDWARE, LEASES, OLDER_VAULT, READINGS, REPORTS, REQUESTS];
 
 function sentenceFrom(text: string): Sentences[string] {
   return (f) => text.replace(/\{(\w+)\}/g, (_, name: string) => (name.endsWith("At") ? f.time(name) : f.text(name)));

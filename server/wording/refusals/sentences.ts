@@ -133,38 +133,9 @@ const OWN = {
   Config_NoOrder: () => "Give the hash of one order, or choose all orders.",
   Invest_BookTooThin: (f) =>
     `The order book has ${f.amount("offeredShares", "down")} within your limit price. Trade fewer, change the limit, or place an order.`,
-  // The vault
-  Invest_NoVaultShares: () =>
-    "There is nothing to redeem: you have no shares of the vault, or asked for none. Check the account and the number of shares.",
-  Vault_Paused: () => "The vault takes no deposits at the moment. You can still redeem and claim.",
-  Invest_OverDeposit: (f) =>
-    `The vault takes at most ${f.amount("maxAssets", "down")} from you now. It takes nothing while a tranche in it has no valid value. Deposit less, or try again later.`,
-  Vault_Suspended: (f) =>
-    `The guardian has suspended redemptions until ${f.time("untilAt")}. Requests keep their places until then. Try again after that time.`,
-  Vault_SuspensionTooSoon: (f) =>
-    `Redemptions must be open for three days between two suspensions. Try again from ${f.time("nextAt")} on.`,
-  Vault_NotDrawn: (f) =>
-    `The vault holds the tranche ${f.text("classToken")} at par. Try again when its facility has ended its draws.`,
-  Vault_NoShares: () => "The amount is too small for any part of a vault share. Choose a larger amount.",
-  Vault_OverLimit: () => "The vault cannot hold this much. Deposit less.",
-  Vault_TooFewShares: () =>
-    "The vault's deposit price has risen since you saw it. Check the price, then deposit again.",
-  Vault_SeniorsShort: () =>
-    "The vault's senior tranches are worth much less than they are owed, so it takes no deposit. Try again when they have recovered.",
-  Vault_ResidualClass: () => "A vault for senior tranches cannot list equity. Choose a senior tranche.",
-  Vault_Worthless: () =>
-    "The vault is worth nothing at the moment, so its shares have no price. Wait until its holdings have a value again.",
-  Vault_ExitTooLow: (f) =>
-    `The vault's redemption price is too far below its deposit price to pay this batch. The next step is possible from ${f.time("nextStepAt")}. Wait for that step, or cancel your request.`,
-  Vault_NotApproved: (f) => `You may not act for ${f.text("account")} in the vault. Use that account.`,
-  Vault_TooManyRequests: () => "You have too many open requests. Claim those that were paid, then ask again.",
-  Vault_NothingPending: () => "None of your shares wait in the queue. If they were paid, claim the money.",
-  Vault_NotOffered: () => "The vault does not offer this tranche, or has sold it already. Check the vault's holdings.",
-  Vault_PriceAbove: (f) =>
-    `The shares cost ${f.amount("paidAssets", "up")}, which is above the limit. Raise the limit, or wait for a lower price.`,
-  Vault_NothingCancelled: () => "There are no cancelled shares to take back. Cancel a waiting request first.",
-  Invest_NothingReady: () =>
-    "The vault has paid nothing that you could claim. A request is paid when its batch is an hour old and the vault has cash. Try again then.",
+  // An older deployment
+  Deployment_NoNewBusiness: () =>
+    "This deployment is of version 0.10.0 or earlier, whose contracts have known losses, so it takes no new business. Its deals run to their end, and rackbond exit takes your money out. For new business, use a new deployment.",
   // Lending markets
   Invest_NoIncome: () => "Your collateral has no income to claim. It comes on the next payment date. Try again then.",
   Market_Unhealthy: (f) =>
@@ -215,15 +186,11 @@ const SAME_AS: Readonly<Record<string, WordedCode>> = {
   Invest_NothingToClaim: "ClassToken_NothingToClaim",
   Market_ZeroAmount: "Facility_NoAmount",
   Order_NoShares: "Facility_NoAmount",
-  Vault_StaleValue: "Valuation_Stale",
   Market_NoPrice: "Valuation_Stale",
   Valuation_TooFewShares: "Valuation_BadPrice",
   Market_BadPrice: "Valuation_BadPrice",
   ShareExchange_BadReceiver: "ERC20InvalidReceiver",
   Invest_NotMaker: "ShareExchange_NotMaker",
-  ERC4626ExceededMaxDeposit: "Invest_OverDeposit",
-  Vault_NotEnoughShares: "Invest_NothingReady",
-  Vault_NotEnoughAssets: "Invest_NothingReady",
 };
 
 /** The sentences of a language for all codes. */

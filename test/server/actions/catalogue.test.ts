@@ -69,7 +69,7 @@ describe("an action that is defined once", function () {
     const { provider, deployment, cast } = world;
     receiver = cast.usher.address;
     writeFileSync(join(world.folder, "deployment.json"), JSON.stringify(deployment));
-    await fund({ provider, addresses: deployment.addresses }, cast.saver, deployment.addresses.vault, 5_000n * USD);
+    await fund({ provider, addresses: deployment.addresses }, cast.saver, deployment.addresses.markets, 5_000n * USD);
     portal = await buildPortal<Portal>(PORTAL);
   });
   after(() => world.stop());

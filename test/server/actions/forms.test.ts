@@ -60,8 +60,9 @@ describe("a plan from typed texts", () => {
   });
 
   it("shows another token than the settlement token with its address", async () => {
-    const { asset, vault } = s.deployment.addresses;
-    expect(figuresOf(await planOf(collectRent, s.bob, { asset: vault }))).to.include(`(${vault})`);
+    const { asset } = s.deployment.addresses;
+    const other = s.deployment.facilities[0]!.classTokens[0]!;
+    expect(figuresOf(await planOf(collectRent, s.bob, { asset: other }))).to.include(`(${other})`);
     expect(figuresOf(await planOf(collectRent, s.bob, {}))).not.to.include(asset);
   });
 

@@ -89,7 +89,7 @@ describe("a lot changes its site or its operator", () => {
 
   it("pass refuses a pledged lot and the platform's contracts, and goes on after its first step", async () => {
     expect(await run(operator, `pass --lot ${PLEDGED} --to ${s.alice.address}`, 1)).to.include("is pledged to");
-    for (const to of [s.facility, s.deployment.addresses.vault])
+    for (const to of [s.facility, s.deployment.addresses.markets])
       expect(await run(operator, `pass --lot 3 --to ${to}`, 1)).to.include("a contract of the platform");
     await send(s.as(operator).registry.passLot(FREE, s.alice));
     await run(operator, `pass --lot 3 --to ${s.alice.address}`);

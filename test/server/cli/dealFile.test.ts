@@ -59,7 +59,7 @@ describe("rackbond deal", () => {
     writeFileSync(join(folder, "floor.json"), JSON.stringify(fileWith({ ownership: "loan" })));
     const { out } = await run("floor.json");
     expect(out).to.match(/^ {2}3 \(high\): A lone bidder sets the price\. In enforcement, a lot's price falls/m);
-    expect(out).to.contain("  With the vault, also 11, 12, 13, 34.\n").and.not.contain("Note: In enforcement");
+    expect(out).not.to.contain("Note: In enforcement");
     const { notes, knownIssues } = JSON.parse((await run("--json", "floor.json")).out) as Record<string, unknown[]>;
     expect(notes!.join()).to.contain("In enforcement, a lot's price falls");
     expect(knownIssues!.slice(0, 4)).to.deep.equal([3, 5, 17, 18]);

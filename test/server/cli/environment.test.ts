@@ -36,14 +36,12 @@ describe("options from the environment", () => {
       expect((await optionsOf(line))["api"]).to.equal(api);
     });
 
-  for (const line of ["invest supply --amount 1", "invest redeem"])
-    it(`${line} goes on without a RACKBOND_API that cannot be used`, async () => {
-      const apiWith = async (RACKBOND_API: string) =>
-        (await optionsOf(`${line} --gas-key unused`, { ...VARIABLES, RACKBOND_API }))["api"] as unknown;
-      expect(await apiWith(PORTAL)).to.equal(PORTAL);
-      for (const unusable of ["", "http://portal.invalid"])
-        expect(await apiWith(unusable), unusable).to.equal(undefined);
-    });
+  it("invest supply goes on without a RACKBOND_API that cannot be used", async () => {
+    const apiWith = async (RACKBOND_API: string) =>
+      (await optionsOf("invest supply --amount 1 --gas-key unused", { ...VARIABLES, RACKBOND_API }))["api"] as unknown;
+    expect(await apiWith(PORTAL)).to.equal(PORTAL);
+    for (const unusable of ["", "http://portal.invalid"]) expect(await apiWith(unusable), unusable).to.equal(undefined);
+  });
 
   it("RACKBOND_API serves every verb but those where --api hands something to the portal", async () => {
     const without = treeOf(await program()).filter(({ options }) =>

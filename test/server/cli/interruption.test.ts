@@ -150,7 +150,7 @@ describe("an interrupted command", function () {
     });
 
     it("auditor", async () => {
-      const statement = `auditor statement --api ${program.apiUrl} --subject vault --opinion unqualified --findings findings.txt`;
+      const statement = `auditor statement --api ${program.apiUrl} --subject telemetry --opinion unqualified --findings findings.txt`;
       expectStopped(await repeated(world, world.cast.auditor, statement));
     });
 
@@ -263,19 +263,25 @@ describe("an interrupted command", function () {
   });
 
   it("is stopped between two calls of one plan, and goes on if it can tell what is left", async () => {
-    const { saver } = world.cast;
-    const { vault } = program.contracts;
-    const shares = await vault.balanceOf(saver.address);
-    expect((await runIn(world, saver, "invest redeem --shares 1")).code).to.equal(0);
-    await interrupted(world, saver, "invest cancel-redemption");
-    const again = await runIn(world, saver, "invest cancel-redemption");
+    const { operator } = world.cast;
+    const registry = program.contracts.registry.connect(operator.connect(world.provider));
+    const { siteId, modelId, commissionedAt } = await registry.lot(1);
+    await send(registry.registerLot(siteId, modelId, 1, 100n * USD, commissionedAt, id("a lot with a wrong cost")));
+    const lotId = await registry.lotCount();
+    const correct = `operator correct --lot ${lotId} --cost 200`;
+    await interrupted(world, operator, correct);
+    expect([await registry.isRetired(lotId), await registry.lotCount()]).to.deep.equal([true, lotId]);
+    const again = await runIn(world, operator, correct);
     expect([again.code, again.said.includes("Going on")], again.said).to.deep.equal([0, true]);
-    expect(await vault.balanceOf(saver.address)).to.equal(shares);
+    expect([await registry.lotCount(), (await registry.lot(lotId + 1n)).costAssets]).to.deep.equal([
+      lotId + 1n,
+      200n * USD,
+    ]);
   });
 
   it("goes on after an approval", async () => {
     const { addresses } = world.deployment;
-    await fund({ provider: world.provider, addresses }, investor, addresses.vault, 100n * USD);
+    await fund({ provider: world.provider, addresses }, investor, addresses.markets, 100n * USD);
     const cash = () => program.contracts.classToken(addresses.asset).balanceOf(investor.address);
     const before = await cash();
     await interrupted(world, investor, "invest supply --amount 7", "after", isApproval);
@@ -315,7 +321,7 @@ describe("an interrupted command", function () {
 
   it("is carried out if its transaction was reverted", async () => {
     const wallet = investor.connect(world.provider);
-    const refused = { to: world.deployment.addresses.vault, data: "0x12345678", gasLimit: 100_000 };
+    const refused = { to: world.deployment.addresses.markets, data: "0x12345678", gasLimit: 100_000 };
     writeOldState(await wallet.signTransaction(await wallet.populateTransaction(refused)));
     const again = await runIn(world, investor, transfer);
     expect([again.code, again.said.includes("had no effect")], again.said).to.deep.equal([0, true]);

@@ -60,8 +60,6 @@ describe("commands that follow each other behind a late node", function () {
       await fallBehind();
     }
     expect(await countOf()).to.equal(before + 2);
-    const state = JSON.parse(readFileSync(join(world.folder, "state-2.json"), "utf8")) as object;
-    expect(state, "the fields that older versions know").to.have.keys("version", "chainId", "sender", "signed");
   });
 
   it("see what the one before has done, also without a key", async () => {

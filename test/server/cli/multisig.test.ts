@@ -128,12 +128,12 @@ describe("commands for accounts without a key", function () {
       .filter(has("--state"));
     expect(keyed.length).to.be.above(100);
     expect(keyed.filter((verb) => !has("--as")(verb)).map((verb) => verb.name())).to.deep.equal([]);
-    expect(await said(`facility --from ${staff.address}`, 2)).to.contain("any key that pays the gas");
+    expect(await said(`facility --as ${staff.address}`, 2)).to.contain("any key that pays the gas");
     expect(await said("profile --name Fund --safe-file a.json", 2)).to.contain("needs the Safe's address");
   });
 
   it("registers a lot in rounds, and names the command that must follow a replaced board", async () => {
-    const { safeFile } = await printed(`operator site --country US --grid-zone ERCOT --from ${spv.address}`);
+    const { safeFile } = await printed(`operator site --country US --grid-zone ERCOT --as ${spv.address}`);
     const { events } = await printed(
       `multisig check ${(await spv.executeFile(safeFile)).hash} --safe-file ${safeFile}`,
     );

@@ -1,6 +1,5 @@
 import { expect } from "chai";
 
-import { rulesOfRun } from "../../../server/cli/deploy/facilityDeal.ts";
 import { dealIn, isReadOtherwise, rulesOf } from "../../../server/model/deal/application.ts";
 import { reviewedDeal } from "../../../server/model/deal/review.ts";
 import { parseDeal } from "../../../server/model/dealFile.ts";
@@ -58,14 +57,14 @@ describe("a payment date before the first rent", () => {
     expect(low!.map(([first]) => first)).to.deep.equal([0, 0]);
   });
 
-  it("keeps its principal in an application or a run that an earlier version began", () => {
+  it("keeps its principal in an application that an earlier version began", () => {
     for (const amortisation of ["level", "linear"]) {
       const text = JSON.stringify(loanWith({ paymentDates: monthly }, { amortisation, dayCount: "actual/365" }));
       const isRepaying = (rules: Parameters<typeof dealIn>[1]) =>
         Number(dealIn(text, rules).classes[0]!.schedule![0]) > 0;
-      const earlier = [rulesOf({}), rulesOf({ dealRules: 2 }), rulesOfRun({ ownership: "loan" })];
-      const today = [rulesOf({ dealRules: DEAL_RULES }), rulesOfRun({ ownership: "loan", dealRules: "3" })];
-      expect([...earlier, ...today].map(isRepaying)).to.deep.equal([true, true, true, false, false]);
+      const earlier = [rulesOf({}), rulesOf({ dealRules: 2 })];
+      const today = [rulesOf({ dealRules: DEAL_RULES })];
+      expect([...earlier, ...today].map(isRepaying)).to.deep.equal([true, true, false]);
     }
   });
 

@@ -457,7 +457,6 @@ describe("operator borrow", function () {
       await send(authority.revokeRole(ROLES.AGENT.roleId, admin.address));
       expect(await run(show))
         .to.contain(noAgent)
-        .and.contain("govern close-cover")
         .and.contain(noRole);
       await send(authority.grantRole(ROLES.AGENT.roleId, lender.address, 0));
       expect(await run(show))

@@ -160,11 +160,10 @@ describe("renting from a provider that tests its logins", function () {
     expect(await balance()).to.equal(before);
   });
 
-  it("takes a plain offer from a provider without signals, as of 0.3.0, but not from a newer one that is down", async () => {
+  it("takes no plain offer while its provider is not running", async () => {
     await offer(SSHD, "");
     const before = await balance();
-    const { code, said } = await rent("--dry-run");
-    expect([code, said.includes("too old to tell")]).to.deep.equal([0, true]);
+    expect((await rent("--dry-run")).said, "never started").to.contain("is not running");
     start();
     await checked();
     // After a crash the file stays as it is, and its signals run out.

@@ -44,8 +44,6 @@ export const EXEMPT_INPUTS: Readonly<Record<string, readonly string[]>> = {
     "facility --seats",
     "deploy facility --seats",
     "deploy oracles --seats",
-    "deploy vault --seats",
-    "deploy faults --seats",
     "deploy handover --seats",
     "govern handover --seats",
   ],
@@ -98,7 +96,6 @@ export const EXEMPT_INPUTS: Readonly<Record<string, readonly string[]>> = {
   "It shows the portal's figures and papers, and prints no command that pays. The user types any amount that follows.":
     [
       "invest listing --api",
-      "invest vault --api",
       "lessee show --api",
       "auditor search --api",
       "auditor payments --api",

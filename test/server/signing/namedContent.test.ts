@@ -27,7 +27,7 @@ import { serveChain, type Served } from "../compute/served.ts";
 
 const STRANGER = new Wallet(id("stranger"));
 
-describe("the lines of 0.8.0's guides, unchanged", () => {
+describe("command lines that only name their content", () => {
   let s: MarketStage;
   let api: Served;
   let portal: Awaited<ReturnType<typeof serve>>;

@@ -50,7 +50,7 @@ export const ACCESS = {
   ClassToken_HolderIsContract:
     "{holder} is a contract, which might not notice money that others claim for it. Have the contract claim its income itself.",
   "ClassToken_ListedHolder Gate_ListedHolder":
-    "{account} is a listed market or vault that holds shares for others, so it cannot be frozen or declared lost. Name the investor's own account.",
+    "{account} is a listed contract that holds shares for others, so it cannot be frozen or declared lost. Name the investor's own account.",
   ClassToken_NotLost: "{account} is not marked as lost, so there is nothing to undo. Check the address.",
   ClassToken_PostedShares:
     "A forced transfer cannot take shares that borrowers have posted in the market {market}. Transfer at most the shares that are not posted.",
@@ -68,7 +68,7 @@ export const ACCESS = {
   Gate_CredentialRevoked:
     "The provider has revoked this account's credentials issued up to {voidUntilAt}. Ask it for a new one.",
   Gate_NoCode:
-    "Only a contract can be listed as a holder for others, and {account} is none. Give the address of the market or vault.",
+    "Only a contract can be listed as a holder for others, and {account} is none. Give the address of the market.",
   Gate_TooManyProviders:
     "The gate has had its maximum of {maxProviderCount} different KYC providers. Use an address that was listed before.",
   Gate_UnknownProvider: "{provider} is not a listed KYC provider. Use one that /v1/gate lists.",

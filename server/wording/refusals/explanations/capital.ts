@@ -1,4 +1,4 @@
-/** Trading shares, lending on them, and the vault. */
+/** Trading shares, and lending on them. */
 export const CAPITAL = {
   ShareExchange_FeeTooHigh: "The exchange's fee is limited to 1 %. Choose a lower one.",
   ShareExchange_MatchRefused:
@@ -41,30 +41,4 @@ export const CAPITAL = {
   Market_WrongNonce: "The authorisation is used or out of turn. Sign it again with nonce {expectedNonce}.",
   Market_WrongSigner: "The authorisation is not signed by {authorizer}. Sign it with that account.",
   Market_ZeroAddress: "The call names the zero address. Give the account that owns the position or receives the money.",
-  Vault_BatchOpen: "The batch still collects redemption requests. Try again from {fillableAt} on.",
-  Vault_CapNotHigher: "The new cap is not above the present one. Give a higher cap, or use `lowerCap`.",
-  Vault_CapNotLower: "The new cap is not below the present one. Give a lower cap, or use `raiseCap`.",
-  Vault_CashAwaited:
-    "The purchase would spend cash that redeemers are waiting for. Buy less, or wait until the queue is paid.",
-  Vault_DailyLossExceeded:
-    "The trade would take the vault past its daily limit of trading losses. Trade less or at a better price, or wait for the next day in UTC.",
-  Vault_Listed: "The vault lists this tranche already. To let it hold more, use `raiseCap`.",
-  Vault_NoPreview:
-    "Redemptions are priced when they are paid, so they have no preview (ERC-7540). Request one, then read `maxWithdraw`.",
-  Vault_NotEnoughCash: "The vault has no cash for this batch. Try again after the next payment date or deposit.",
-  Vault_NotHeld: "The vault holds fewer shares of this tranche than the sale needs. Sell fewer.",
-  Vault_NotListed:
-    "The vault does not list this tranche. Check the address against /v1/vault/holdings, or have the tranche listed first.",
-  Vault_NotPaused: "The vault takes deposits already. No action is needed.",
-  Vault_NothingRequested: "No redemption is waiting to be paid. No action is needed.",
-  Vault_OtherAsset: "The facility pays in {asset}, which is not the vault's token. Use the vault of that currency.",
-  Vault_OverCap: "The purchase would exceed the vault's cap for this facility. Buy less, or have the cap raised.",
-  Vault_PriceBelow: "The bid is too far below the value of the shares for the vault to accept. Choose a higher bid.",
-  Vault_StillHeld:
-    "The tranche still has a claim, unclaimed income or no valid value, so the vault cannot drop it. Claim its income, and sell the shares or wait until they are repaid.",
-  Vault_TooManyClasses: "The vault lists its maximum of 16 tranches. Close a holding first.",
-  Vault_WrongOrder:
-    "The order is on the wrong side, or not in the vault's token. Use a sell order to buy and a buy order to sell.",
-  Vault_WrongShares:
-    "The trade moved another number of shares than was asked for, so it was undone. Check what is left of the order, and ask for no more.",
 };

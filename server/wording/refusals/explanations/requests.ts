@@ -50,8 +50,6 @@ export const REQUESTS = {
   Time_BeforeEpochZero: "The time is before 1970. Check the year.",
   Deployment_Malformed:
     "This is not a valid deployment file. Use the one that `rackbond deploy system` wrote, or ask the platform for it.",
-  Deployment_NoNewBusiness:
-    "This deployment is of version 0.10.0 or earlier, whose contracts have known losses, so it takes no new business. Its deals run to their end, and rackbond exit takes your money out. For new business, use a new deployment.",
   Deployment_NoContract: "This deployment does not have the contract {contract}.",
   Domain_Extended:
     "The contract uses EIP-712 extensions, which Rackbond cannot sign for. Check its address in the deployment file.",

@@ -9,6 +9,7 @@ import { identityLines } from "../../../../server/protocol/telemetry/identityTre
 import { at, DAY, USD } from "../../../contracts/facilityWorld.ts";
 import { idle, later, Pen } from "../../../contracts/reports.ts";
 import { startLeased } from "../../../worlds/leased.ts";
+import type { Release } from "../../../worlds/older.ts";
 import { serveChain } from "../../compute/served.ts";
 import { DEVICE, NONCE, OVERALL, attestationService } from "../../protocol/attestationBench.ts";
 import type { Case } from "../changing.ts";
@@ -20,7 +21,7 @@ const [START_AT, NOW_AT] = [at("2026-01-01"), at("2026-02-01")];
 const LOT_IDS = [1n, 2n];
 const MODEL = gpuModel("H100");
 
-export async function startLending() {
+export async function startLending(release?: Release) {
   const host = { seed: "signing", gpuCount: 1, modelName: MODEL.name, tdpW: MODEL.tdpW, startAt: START_AT };
   const fleet = [0, 1].map((hostIndex) => ({
     model: MODEL,
@@ -35,6 +36,7 @@ export async function startLending() {
     startAt: START_AT,
     firstPaymentAt: at("2026-02-03"),
     startEpoch,
+    release,
   });
   const { cast, deployment } = world;
   const contracts = contractsAt(deployment.addresses, cast.admin.connect(provider));
@@ -72,19 +74,6 @@ export async function startLending() {
 
 export const LENDING_CASES: readonly Case<Stage<Awaited<ReturnType<typeof startLending>>>>[] = [
   { verbs: ["invest supply"], prepare: (s) => ({ by: s.investor, flags: "--amount 100" }) },
-  {
-    verbs: ["invest deposit"],
-    inputs: [],
-    only: "ignoresPortal",
-    prepare: (s) => ({ by: s.investor, flags: "--amount 100" }),
-  },
-  {
-    verbs: ["invest redeem"],
-    async prepare(s) {
-      await s.done(s.investor, "invest deposit --amount 100");
-      return { by: s.investor, flags: "" };
-    },
-  },
   {
     verbs: ["invest bid"],
     when: "for senior shares",

@@ -20,7 +20,7 @@ async function placeOrder(s: Market, by: Wallet, side: string): Promise<string> 
 
 /** Alice fills ten shares of an order, whose maker signs whatever it likes. */
 async function fillChanged(s: Market, side: string): Promise<Use> {
-  const { asset, exchange, vault } = s.deployment.addresses;
+  const { asset, exchange } = s.deployment.addresses;
   const [senior, equity] = s.deployment.facilities[0]!.classTokens as [string, string];
   await send(
     s
@@ -37,7 +37,7 @@ async function fillChanged(s: Market, side: string): Promise<Use> {
     flags: `--order order.json --shares 10 --api ${s.url}`,
     files: ["order.json"],
     others(value, field) {
-      if (/asset$|Token$/.test(field)) return [asset, senior, equity, vault].filter((token) => token !== value);
+      if (/asset$|Token$/.test(field)) return [asset, senior, equity].filter((token) => token !== value);
       return /ssets$|shares$/.test(field) ? [String(BigInt(value as string) * 1000n + 500n * USD), "1000"] : [];
     },
     async signAgain(text) {

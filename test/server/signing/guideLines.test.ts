@@ -16,8 +16,8 @@ import { FREE, MODEL, PAYMENT_AT, PLEDGED, USD, hour, startMarket, type MarketSt
 import { serve } from "../agent/places.ts";
 import { serveChain, type Served } from "../compute/served.ts";
 
-// Scripts were written from the guides of 0.8.0, so the lines here keep that form when a guide gets a safer one. They
-// are those whose content a command now compares with what it has seen, or whose price it now judges.
+// The verbs of the guides that compare content with what they have seen, or judge a price, must not ask more than the
+// guides say, wherever they run.
 
 const NEWCOMER = new Wallet(id("newcomer"));
 const LOT = FREE + 1n;
@@ -28,7 +28,7 @@ interface Setting {
   readonly isAtTerminal?: boolean;
 }
 
-describe("the command lines of 0.8.0's guides", function () {
+describe("the guides' commands", function () {
   this.timeout(300_000);
   let s: MarketStage;
   let api: Served;
@@ -151,7 +151,7 @@ describe("the command lines of 0.8.0's guides", function () {
     const inBook = (by: Wallet, verb: string, flags: string) =>
       done(by, `invest ${verb} --class RB1A ${flags} --api ${portal.url}`);
     await inBook(s.alice, "order", "--side sell --shares 100 --price-per-share 1.02 --with-accrued --days 7");
-    await done(s.bob, "invest fill --order order.json --shares 10");
+    await done(s.bob, "invest fill --order order.json --side buy --class RB1A --shares 10 --limit-price 1.02");
     await inBook(s.bob, "buy", "--shares 50 --limit-price 1.02");
     await done(s.alice, "invest cancel --order order.json");
     await inBook(s.bob, "order", "--side buy --shares 100 --price-per-share 1 --days 7");
@@ -213,7 +213,7 @@ describe("the command lines of 0.8.0's guides", function () {
   /** A line of the pilot's guide, which has no deployment file. */
   const usePortal = () => run(s.alice, "invest mint --amount 500000", { RACKBOND_DEPLOYMENT: undefined });
 
-  describe("run unchanged", () => {
+  describe("run", () => {
     beforeEach(begin);
     afterEach(() => api.stop());
 
@@ -224,26 +224,26 @@ describe("the command lines of 0.8.0's guides", function () {
       await playAll();
     };
     /** This pledge sells its lot. */
-    const ASKED_IN_RELEASE = ["lessee sign", "lessee sign", "lessee sign", "operator pledge"];
+    const ASKING_VERBS = ["lessee sign", "lessee sign", "lessee sign", "operator pledge"];
 
     it("without a terminal", async () => {
       await playInOneHome(false);
       expect(asked).to.deep.equal([]);
     });
 
-    it("at a terminal, and ask only where 0.8.0 asked", async () => {
+    it("at a terminal, and ask only before a lease or a sale", async () => {
       await playInOneHome(true);
-      expect(asked).to.deep.equal(ASKED_IN_RELEASE);
+      expect(asked).to.deep.equal(ASKING_VERBS);
     });
 
     it("in a fresh home folder for each line, and ask no more there", async () => {
       setting = { home: newFolder, isAtTerminal: true };
       expect(await usePortal()).to.include({ code: 0 });
       await playAll();
-      expect(asked).to.deep.equal(ASKED_IN_RELEASE);
+      expect(asked).to.deep.equal(ASKING_VERBS);
     });
 
-    it("in a read-only home folder, and ask no more there; a portal's first use needs another, as in 0.8.0", async () => {
+    it("in a read-only home folder, and ask no more there; a portal's first use needs another", async () => {
       // File modes do not bind root. Below a link to nothing, no file is found and none can be made.
       const home = join(folder, "home");
       symlinkSync(join(folder, "nothing"), home);
@@ -251,7 +251,7 @@ describe("the command lines of 0.8.0's guides", function () {
       const { code, said } = await usePortal();
       expect([code, said.includes("set HOME to a folder that can be written")]).to.deep.equal([2, true]);
       await playAll();
-      expect(asked).to.deep.equal(ASKED_IN_RELEASE);
+      expect(asked).to.deep.equal(ASKING_VERBS);
     });
   });
 

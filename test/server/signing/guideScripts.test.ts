@@ -1,5 +1,3 @@
-import { readFileSync } from "node:fs";
-
 import { expect } from "chai";
 import { id, type Wallet } from "ethers";
 
@@ -10,15 +8,16 @@ import { FREE, MODEL, USD, hour } from "../../worlds/market.ts";
 import { startMetered } from "../compute/metered.ts";
 import { OWN_LOT, listSerials, registerTwoLots } from "./cases/lots.ts";
 import { createFacility, runForJson, type Market } from "./cases/market.ts";
+import { readGuideLines } from "./guides.ts";
 import { startStage } from "./stage.ts";
 import { plantInvoice } from "./strangersDebts.ts";
 
-// Runs the lines of the guides of 0.8.0 and 0.9.0 for the verbs that check what a portal or a counterparty supplies. A
-// shell reads each line as it was released, except that `--lot 1` names a lot of this world.
+// Runs the guides' lines for the verbs that check what a portal or a counterparty supplies. A shell reads each line as
+// it is written, except that `--lot 1` names a lot of this world.
 
-const RELEASED = readFileSync("test/docs/releasedLines.txt", "utf8").trimEnd().split("\n");
+const LINES = readGuideLines();
 
-describe("a released script with a true portal", function () {
+describe("a guide's script with a true portal", function () {
   this.timeout(300_000);
   let s: Market;
   before(async () => void (s = await startStage(await startMetered())));
@@ -30,7 +29,7 @@ describe("a released script with a true portal", function () {
 
   /** Runs each line that begins so, from the same state. `prepare` runs before each, and gives its variables. */
   async function runEach(start: RegExp, by: Wallet, prepare: () => Promise<object> | object = () => ({})) {
-    const lines = RELEASED.filter((line) => start.test(line));
+    const lines = LINES.filter((line) => start.test(line));
     expect(lines).not.to.have.length(0);
     for (const line of lines) {
       const back = await s.mark();
@@ -78,7 +77,7 @@ describe("a released script with a true portal", function () {
     const recipients = [{ email: "a@example.org", subjects: ["BondShort"] }];
     const smtp = { host: "127.0.0.1", from: "b@example.org" };
     s.write("notify.json", { api: s.url, account: s.bob.address, recipients, smtp });
-    await runEach(/^notify --config notify.json --once/, s.bob);
+    await s.done(s.bob, "notify --config notify.json --once");
   });
 
   it("pays a deposit, and applies for a loan", async () => {
@@ -116,7 +115,7 @@ describe("a released script with a true portal", function () {
     await runEach(/^invest fill /, s.bob);
     const FACILITY = await createFacility(s);
     s.write("deployment.json", s.deployment);
-    await runEach(/^invest subscribe --facility /, s.cast.equity, () => ({ FACILITY }));
+    await runEach(/^invest subscribe --facility "\$FACILITY" (?!.*--as )/, s.cast.equity, () => ({ FACILITY }));
   });
 
   it("attests an inventory", async () => {
