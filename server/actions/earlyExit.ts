@@ -23,7 +23,6 @@ export async function earlyExitWarnings(
   unit: Unit,
 ): Promise<Text[]> {
   const pool = await api.request<FacilityPool>("GET", `v1/facilities/${facility}/pool`).catch(() => undefined);
-  // The API of an older version lacks this count, and never tells of an exit.
-  if (pool?.usageLeaseCount === undefined) return [NOT_CHECKED];
+  if (pool === undefined) return [NOT_CHECKED];
   return pool.earlyExit === undefined ? [] : [earlyExitText(pool.earlyExit, exitFormatterOf(unit))];
 }

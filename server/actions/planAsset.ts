@@ -1,6 +1,6 @@
 import { getAddress } from "ethers";
 
-import { INTERFACES, answerOr, explainRevert } from "../protocol/contracts.ts";
+import { answerOr, explainRevert, interfacesOf } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { assetFacts, type Unit } from "../wording/refusals/telling.ts";
 import { callsOf, type ActionContext, type Call, type Plan } from "./action.ts";
@@ -34,13 +34,13 @@ export async function tokenOf(context: Place, call: Call): Promise<string | unde
 async function lookUpToken(context: Place, { to, data }: Call): Promise<string | undefined> {
   const { addresses } = context.deployment;
   if (to === addresses.markets || to === addresses.exchange) {
-    const code = to === addresses.markets ? INTERFACES.markets : INTERFACES.exchange;
+    const code = interfacesOf(addresses)[to === addresses.markets ? "markets" : "exchange"];
     // The first argument is a market's parameters or an order, if the call has amounts.
     const [first] = (code.parseTransaction({ data })?.args ?? []) as { loanToken?: string; asset?: string }[];
     return first?.loanToken ?? first?.asset;
   }
   if (Object.values(addresses).includes(to)) return undefined;
-  // What is left is a facility or a vault, which both have this function, or a class.
+  // What is left is a facility or an older vault, which both have this function, or a class.
   const asset = await answerOr(context.contracts.facility(to).asset(), undefined);
   return asset ?? (await answerOr(assetOfClass(context, to), undefined));
 }

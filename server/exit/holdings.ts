@@ -5,7 +5,7 @@ import { marketNow } from "../actions/lending/marketNow.ts";
 import { facilitiesOf, leasesOf, marketsOf, stateOf, type Choice, type FacilityPlace } from "./places.ts";
 import { plainText } from "./reasons.ts";
 import type { Holder } from "./steps.ts";
-import { inEachVault, waitingShares } from "./vault.ts";
+import { listVaults, readVaultStake } from "./vaultStake.ts";
 
 /** Something that an account has or owes. */
 export interface Holding {
@@ -39,12 +39,11 @@ export async function holdingsOf(holder: Holder, choice: Choice): Promise<Holdin
     }
     add(place, "fees or draws to claim", claimableAssets, address);
   }
-  for (const own of await inEachVault(holder)) {
-    const { vault } = own.contracts;
-    const { asset } = own.deployment.addresses;
-    add("vault", "shares, at their last value", await vault.convertToAssets(await vault.balanceOf(account)), asset);
-    add("vault", "requests, at their last value", await vault.convertToAssets(await waitingShares(own)), asset);
-    add("vault", "ready to take", await vault.maxWithdraw(account), asset);
+  for (const { vault, asset } of listVaults(holder)) {
+    const { heldShares, waitingShares, cancelledShares, readyAssets } = await readVaultStake(vault, account);
+    add("vault", "shares, at their last value", await vault.convertToAssets(heldShares + cancelledShares), asset);
+    add("vault", "requests, at their last value", await vault.convertToAssets(waitingShares), asset);
+    add("vault", "ready to take", readyAssets, asset);
   }
   for (const market of await marketsOf(holder, choice)) {
     const place = `market ${market.id}`;

@@ -2,6 +2,10 @@ import { printable } from "../protocol/printable.ts";
 import type { Refusal, RefusalFacts } from "../protocol/refusal.ts";
 import { explanationOf } from "../wording/refusals/explain.ts";
 
+/** How a depositor refuses a low value. */
+export const TAKING_BACK =
+  'you can take your request back with "exit redeem --cancel", or "take back" on the page, if your credential is valid';
+
 /** What the refusals that a holder meets on its way out mean, and what helps. */
 const REASONS: Readonly<Record<string, (facts: RefusalFacts) => string>> = {
   Compute_IndexNotFixed: ({ untilAt }) =>
@@ -26,7 +30,7 @@ const REASONS: Readonly<Record<string, (facts: RefusalFacts) => string>> = {
   Valuation_Stale: () => "that needs a fresh price while you have a loan; repay needs none, and uses this income",
   Vault_BatchOpen: ({ fillableAt }) => `requests are still collected; try again after ${dateText(fillableAt)}`,
   Vault_ExitTooLow: ({ nextStepAt }) =>
-    `its exit value is too far below its entry value; each run after ${dateText(nextStepAt)} allows one per cent more, once a day, and you can cancel meanwhile`,
+    `its exit value is too far below its entry value; each run after ${dateText(nextStepAt)} allows one per cent more, once a day; meanwhile ${TAKING_BACK}`,
   Vault_NotDrawn: ({ classToken }) => `it holds ${classToken} at par; try again when that facility has ended its draws`,
   Vault_NotEnoughCash: () => "the vault has no cash left; try again after the next payment date",
   Vault_StaleValue: () =>

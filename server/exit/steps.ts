@@ -34,6 +34,8 @@ export interface Front {
   readonly offerPlan?: (plan: Plan) => void;
   /** Shows what cannot be done now, and why. */
   readonly note: (text: string) => void;
+  /** Shows a fact that holds nothing up. */
+  readonly remark?: (text: string) => void;
 }
 
 /** What an account has is cut to cents, and what it must pay is rounded up. JSON has every digit. */

@@ -1,61 +1,70 @@
-import { inVault, redeemPlan, requestsOf, take, waitingIn } from "../actions/vault/vault.ts";
 import { answerOrRefusal } from "../protocol/contracts.ts";
-import { vaultsOf } from "../protocol/currencies.ts";
 import { Refusal } from "../protocol/refusal.ts";
+import { BPS } from "../protocol/units.ts";
 import { stateOf } from "./places.ts";
-import { attempt, attemptPlan, type Exit, type Holder } from "./steps.ts";
+import { TAKING_BACK } from "./reasons.ts";
+import { attempt, type Exit } from "./steps.ts";
 import { appraise, catchUp } from "./upkeep.ts";
+import { readVaultStake, type HeldVault } from "./vaultStake.ts";
 
-/** An account's view of each vault, in which amounts are in that vault's token. */
-export function inEachVault<Of extends Holder>(holder: Of): Promise<Of[]> {
-  return Promise.all(
-    vaultsOf(holder.deployment).map(async (place) => ({
-      ...(await inVault(holder, place)),
-      amount: (...[units, of = place.asset, rounding]: Parameters<Holder["amount"]>) =>
-        holder.amount(units, of, rounding),
-    })),
-  );
-}
+// The way out of an older deployment's vault. No keeper serves a vault, so a depositor does all of its work.
 
 /** Asks the vault to buy all of the account's shares back, has it pay as far as it can, and takes the money. */
-export async function leaveVault(exit: Exit): Promise<void> {
-  const { account, amount } = exit;
-  const { vault } = exit.contracts;
-  const shares = await vault.balanceOf(account);
-  if (shares > 0n) {
-    const text = `ask the vault to buy all your shares back, last valued at ${amount(await vault.convertToAssets(shares))}`;
-    await attemptPlan(exit, text, redeemPlan(exit));
+export async function leaveVault(exit: Exit, held: HeldVault): Promise<void> {
+  const isWaiting = async () => (await readVaultStake(held.vault, exit.account)).waitingShares > 0n;
+  await claimCancelled(exit, held);
+  await request(exit, held);
+  if (await isWaiting()) await prepare(exit, held);
+  while (await isWaiting()) if (!(await fulfil(exit, held))) break;
+  await take(exit, held);
+}
+
+/** Takes back the shares of the account's waiting requests, and the money for those that are paid. */
+export async function cancelRequests(exit: Exit, held: HeldVault): Promise<void> {
+  const { vault } = held;
+  for (const { requestId, waitingShares } of (await readVaultStake(vault, exit.account)).requests) {
+    if (waitingShares === 0n) continue;
+    const text = `cancel your request ${requestId} in the vault, ${await describeWorth(exit, held, waitingShares)}`;
+    await attempt(exit, text, vault.cancelRedeemRequest.populateTransaction(requestId, exit.account));
   }
-  if ((await waitingShares(exit)) > 0n) await prepare(exit);
-  while ((await waitingShares(exit)) > 0n) if (!(await fulfil(exit))) break;
-  if ((await vault.maxRedeem(account)) === 0n) return;
-  const text = `take ${amount(await vault.maxWithdraw(account))} from the vault`;
-  await attemptPlan(exit, text, take.plan(exit, {}));
+  await claimCancelled(exit, held);
+  await take(exit, held);
 }
 
-/** The account's shares in requests that the vault has not paid yet. */
-export async function waitingShares(holder: Holder): Promise<bigint> {
-  return waitingIn(await requestsOf(holder));
+async function describeWorth(exit: Exit, { vault, asset }: HeldVault, shares: bigint): Promise<string> {
+  return `last valued at ${exit.amount(await vault.convertToAssets(shares), asset)}`;
 }
 
-/** Offers to pay the oldest batch, or its next step if the exit value is too low for that. */
-async function fulfil(exit: Exit): Promise<boolean> {
-  const { vault } = exit.contracts;
-  const filled = await answerOrRefusal(vault.fulfil.staticCall());
-  const call = vault.fulfil.populateTransaction();
-  if (filled instanceof Refusal || filled.shares > 0n)
-    return await attempt(exit, "have the vault pay its oldest requests", call);
-  const [exitAssets, leastAssets] = await Promise.all([vault.totalAssets(), vault.leastTotalAssets()]);
-  if (exitAssets >= leastAssets) return await attempt(exit, "have the vault count its steps again", call);
-  return await attempt(exit, "let the vault pay its oldest requests at one per cent less", call, [
-    `The vault is worth ${exit.amount(exitAssets)} at exit, and pays nothing below ${exit.amount(leastAssets)}.`,
-    'If you would rather wait for a better value, take your shares back with "rackbond invest cancel-redemption".',
+async function claimCancelled(exit: Exit, held: HeldVault): Promise<void> {
+  const [{ account }, { vault }] = [exit, held];
+  for (const { requestId, cancelledShares } of (await readVaultStake(vault, account)).requests) {
+    if (cancelledShares === 0n) continue;
+    const text = `take back the shares of your cancelled request ${requestId}, ${await describeWorth(exit, held, cancelledShares)}`;
+    await attempt(exit, text, vault.claimCancelRedeemRequest.populateTransaction(requestId, account, account));
+  }
+}
+
+async function request(exit: Exit, held: HeldVault): Promise<void> {
+  const [{ account }, { vault, asset }] = [exit, held];
+  const shares = await vault.balanceOf(account);
+  if (shares === 0n) return;
+  const [exitAssets, entryAssets, maxDiscountBps] = await Promise.all([
+    vault.totalAssets(),
+    vault.entryAssets(),
+    vault.maxDiscountBps(),
   ]);
+  const effects = ["The price is set when the request is paid, in an hour at the earliest."];
+  if (exitAssets * BPS < entryAssets * (BPS - maxDiscountBps))
+    effects.push(
+      `The vault is worth only ${exit.amount(exitAssets, asset)} at exit, against ${exit.amount(entryAssets, asset)} at entry. Anyone can have your request paid at the low value.`,
+      `Until then, ${TAKING_BACK}.`,
+    );
+  const text = `ask the vault to buy all your shares back, ${await describeWorth(exit, held, shares)}`;
+  await attempt(exit, text, vault.requestRedeem.populateTransaction(shares, account, account), effects);
 }
 
 /** Brings the vault all the cash that it is owed, and a value for each class that it holds. */
-async function prepare(exit: Exit): Promise<void> {
-  const { vault, classToken } = exit.contracts;
+async function prepare(exit: Exit, { vault, address: holder, asset }: HeldVault): Promise<void> {
   const tokens = await vault.classTokens();
   const facilities = new Set<string>();
   for (const token of tokens) {
@@ -68,8 +77,31 @@ async function prepare(exit: Exit): Promise<void> {
     else await attempt(exit, `get the vault its refund from ${address}`, vault.refund.populateTransaction(address));
   }
   for (const token of tokens) {
-    const assets = await classToken(token).claimableAssets(vault);
-    if (assets > 0n)
-      await attempt(exit, `claim ${exit.amount(assets)} for the vault`, vault.claimIncome.populateTransaction(token));
+    const assets = await exit.contracts.classToken(token).claimableAssets(holder);
+    const text = `claim ${exit.amount(assets, asset)} for the vault`;
+    if (assets > 0n) await attempt(exit, text, vault.claimIncome.populateTransaction(token));
   }
+}
+
+/** Offers to pay the oldest batch, or its next step if the exit value is too low for that. */
+async function fulfil(exit: Exit, { vault, asset }: HeldVault): Promise<boolean> {
+  const filled = await answerOrRefusal(vault.fulfil.staticCall());
+  const call = vault.fulfil.populateTransaction();
+  if (filled instanceof Refusal || filled.shares > 0n)
+    return await attempt(exit, "have the vault pay its oldest requests", call);
+  // Only a vault with steps, from 0.3.0 on, accepts a call that pays nothing.
+  const [exitAssets, leastAssets] = await Promise.all([vault.totalAssets(), vault.leastTotalAssets()]);
+  if (exitAssets >= leastAssets) return await attempt(exit, "have the vault count its steps again", call);
+  return await attempt(exit, "let the vault pay its oldest requests at one per cent less", call, [
+    `The vault is worth ${exit.amount(exitAssets, asset)} at exit, and pays nothing below ${exit.amount(leastAssets, asset)}.`,
+    `If you would rather wait for a better value, ${TAKING_BACK}.`,
+  ]);
+}
+
+async function take(exit: Exit, { vault, asset }: HeldVault): Promise<void> {
+  const { account } = exit;
+  const shares = await vault.maxRedeem(account);
+  if (shares === 0n) return;
+  const text = `take ${exit.amount(await vault.maxWithdraw(account), asset)} from the vault`;
+  await attempt(exit, text, vault.redeem.populateTransaction(shares, account, account));
 }

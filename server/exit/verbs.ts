@@ -4,7 +4,8 @@ import { settle } from "./leases.ts";
 import { close, repay } from "./loans.ts";
 import type { Choice } from "./places.ts";
 import type { Exit } from "./steps.ts";
-import { inEachVault, leaveVault } from "./vault.ts";
+import { cancelRequests, leaveVault } from "./vault.ts";
+import { listVaults, type HeldVault } from "./vaultStake.ts";
 import { windUp } from "./windUp.ts";
 
 export interface Verb {
@@ -25,7 +26,7 @@ export const VERBS: readonly Verb[] = [
   },
   {
     name: "redeem",
-    about: "get refunds of failed raises, and sell all your vault shares back",
+    about: "get refunds of failed raises, and on an older deployment sell all your vault shares back",
     choices: ["facility"],
     run: redeem,
   },
@@ -58,5 +59,16 @@ export const VERBS: readonly Verb[] = [
 
 async function redeem(exit: Exit, choice: Choice): Promise<void> {
   await refund(exit, choice);
-  if (choice.facility === undefined) for (const own of await inEachVault(exit)) await leaveVault(own);
+  if (choice.facility === undefined) await inEachVault(exit, leaveVault);
+}
+
+/** `redeem --cancel`: takes the account's waiting requests back from the vaults. */
+export function takeRequestsBack(exit: Exit): Promise<void> {
+  return inEachVault(exit, cancelRequests);
+}
+
+async function inEachVault(exit: Exit, run: (exit: Exit, held: HeldVault) => Promise<void>): Promise<void> {
+  const vaults = listVaults(exit);
+  if (vaults.length === 0) exit.remark?.("This deployment has no vault");
+  for (const held of vaults) await run(exit, held);
 }

@@ -12,15 +12,14 @@ import { facilitiesOf, leasesOf, stateOf, type Choice } from "./places.ts";
 import { dateText } from "./reasons.ts";
 import { attemptPlan, callerOf, type Exit } from "./steps.ts";
 import { catchUp, watchedOf } from "./upkeep.ts";
-import { inEachVault, waitingShares } from "./vault.ts";
+import { listVaults, readVaultStake } from "./vaultStake.ts";
 
 /** Ends the account's facilities as far as their rules allow: shows defaults, puts lots up for sale, and closes. */
 export async function windUp(exit: Exit, choice: Choice): Promise<void> {
   const indirect = await postedTokens(exit, choice);
-  for (const own of await inEachVault(exit)) {
-    const { vault } = own.contracts;
-    if ((await vault.balanceOf(exit.account)) + (await waitingShares(own)) > 0n)
-      indirect.push(...(await vault.classTokens()));
+  for (const { vault } of listVaults(exit)) {
+    const { heldShares, waitingShares, cancelledShares } = await readVaultStake(vault, exit.account);
+    if (heldShares + waitingShares + cancelledShares > 0n) indirect.push(...(await vault.classTokens()));
   }
   for (const place of await facilitiesOf(exit, choice)) {
     const { address } = place;

@@ -4,17 +4,7 @@ import type { Cause, Wait } from "../protocol/waits.ts";
 type BondVerb = "slash" | "meet";
 type MarketVerb = "clear" | "count" | "doubt" | "trust" | "reprice" | "void" | "assign" | "fill" | "close" | "refund";
 type Verb =
-  | "record"
-  | "settle"
-  | "distribute"
-  | "observe"
-  | "appraise"
-  | "claim"
-  | "fulfil"
-  | "flag"
-  | "step"
-  | "unflag"
-  | "liquidate";
+  "record" | "settle" | "distribute" | "observe" | "appraise" | "claim" | "flag" | "step" | "unflag" | "liquidate";
 
 /** One thing the keeper did. */
 export interface KeeperAction {

@@ -6,7 +6,6 @@ import { olderPaidPrice } from "../older/liquidation.ts";
 import { isOlder } from "../older/marks.ts";
 import { min } from "../protocol/bigints.ts";
 import { answerOr, answerOrRefusal, send, type Contracts } from "../protocol/contracts.ts";
-import { DOLLAR, withVault, type VaultPlace } from "../protocol/currencies.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { collateralPrices, flagOf, pricesFor } from "../protocol/financing/collateralSale.ts";
 import type { PlainEvent } from "../protocol/plainEvent.ts";
@@ -18,9 +17,9 @@ import { openDarkLots } from "./darkLots.ts";
 import { openFollower } from "./follower.ts";
 import { stoppedPayer } from "./tokens.ts";
 
-// The keeper's work for the vault and the markets, which anyone may do. It claims the vault's income and pays its
-// queue, or takes its steps. It flags borrowers who owe too much, lowers their asked prices, and liquidates them as far
-// as the keeper's own money goes, unless a lot is dark. It removes the flags of those who are healthy again.
+// The keeper's work for the markets, which anyone may do. It flags borrowers who owe too much, lowers their asked prices,
+// and liquidates them as far as the keeper's own money goes, unless a lot is dark. It removes the flags of those who are
+// healthy again.
 
 type Place = Deployment["facilities"][number];
 type MarketPlace = Place["markets"][number];
@@ -30,51 +29,6 @@ type MarketPlace = Place["markets"][number];
  * by interest, and would otherwise sell all its shares to the keeper in rounds, at a price that it knows to be stale.
  */
 const EXCESS_BPS = 200n;
-
-/** Claims the vault's income from the deployment's classes, then pays waiting redeemers as far as the cash goes. */
-export async function keepVault(
-  contracts: Contracts,
-  deployment: Deployment,
-  place: VaultPlace,
-  { act, isolate, defer }: Turn,
-): Promise<void> {
-  const { vault } = withVault(contracts, place);
-  const { address, code } = place;
-  const which = code === DOLLAR ? "" : ` in ${code}`;
-  for (const token of deployment.facilities.flatMap(({ classTokens }) => classTokens)) {
-    const subject = `${token} for the vault${which}`;
-    await isolate(subject, async () => {
-      if ((await contracts.classToken(token).claimableAssets(address)) === 0n) return;
-      const income = await answerOrRefusal(vault.claimIncome.staticCall(token));
-      if (income instanceof Refusal) defer({ subject, cause: causeOf(income) });
-      else await act({ verb: "claim", subject }, () => send(vault.claimIncome(token)));
-    });
-  }
-  const subject = `requests of the vault${which}`;
-  await isolate(subject, async () => {
-    // Each call pays a batch or changes its steps. If the same comes up again, the cash is used up, or this is a dry run.
-    for (const done = new Set<string>(); ;) {
-      const filled = await answerOrRefusal(vault.fulfil.staticCall());
-      if (filled instanceof Refusal) {
-        if ((await answerOr(vault.pendingShares(), 0n)) > 0n) defer({ subject, cause: causeOfQueue(filled) });
-        return;
-      }
-      const verb = filled.shares === 0n ? "step" : "fulfil";
-      const batch = `request ${filled.requestId}${which}`;
-      if (done.has(`${verb} ${batch}`)) return;
-      await act({ verb, subject: batch }, () => send(vault.fulfil()));
-      done.add(`${verb} ${batch}`);
-    }
-  });
-}
-
-function causeOfQueue(refusal: Refusal): Cause {
-  if (refusal.code === "Vault_Suspended") return { kind: "Suspended", untilAt: BigInt(refusal.facts["untilAt"]!) };
-  if (refusal.code === "Vault_NotDrawn") return { kind: "NotDrawn", classToken: String(refusal.facts["classToken"]) };
-  if (refusal.code === "Vault_ExitTooLow") return { kind: "ExitTooLow", untilAt: BigInt(refusal.facts["nextStepAt"]!) };
-  if (refusal.code !== "Vault_BatchOpen") return causeOf(refusal);
-  return { kind: "BatchOpen", untilAt: BigInt(refusal.facts["fillableAt"]!) };
-}
 
 /** By market: the accounts that have ever borrowed. */
 function openBorrowers() {

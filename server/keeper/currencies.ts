@@ -1,5 +1,5 @@
 import { send, type Contracts } from "../protocol/contracts.ts";
-import { DOLLAR, codeText, indexSourceOf, listingOf, vaultsOf } from "../protocol/currencies.ts";
+import { DOLLAR, codeText, indexSourceOf, listingOf } from "../protocol/currencies.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import type { PlainEvent } from "../protocol/plainEvent.ts";
 import type { Turn } from "./action.ts";
@@ -28,10 +28,10 @@ export function currencyKeeper(
     open: openForeign,
   });
 
-  /** The foreign tokens of the deployment's facilities and vaults, which are known without events. */
+  /** The foreign tokens of the deployment's facilities, which are known without events. */
   const usedCodes = async (): Promise<Map<string, string>> => {
     const assets = await Promise.all(deployment.facilities.map(({ address }) => contracts.facility(address).asset()));
-    const tokens = new Set([...assets, ...vaultsOf(deployment).map(({ asset }) => asset)]);
+    const tokens = new Set(assets);
     const listed = await Promise.all([...tokens].map((token) => listingOf(contracts, deployment, token)));
     return new Map(listed.flatMap((one) => (one === undefined || one.code === DOLLAR ? [] : [[one.token, one.code]])));
   };

@@ -3,7 +3,7 @@ import type { Provider } from "ethers";
 import { YOUNG_COUNT } from "../chain/keptLogs.ts";
 import { isLocalChain } from "../chain/pace.ts";
 import { eventsUpTo } from "../chain/wholeHistory.ts";
-import { INTERFACES } from "../protocol/contracts.ts";
+import { interfacesOf } from "../protocol/contracts.ts";
 import { eventsBetween, type Position } from "../protocol/systemEvents.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import type { PlainEvent } from "../protocol/plainEvent.ts";
@@ -123,7 +123,7 @@ export function openFollower(provider: Provider, deployment: Deployment, searche
   };
 
   return {
-    follow({ names: own, events = own.flatMap(eventNamesOf), open, isUrgent = false }) {
+    follow({ names: own, events = own.flatMap((name) => eventNamesOf(deployment, name)), open, isUrgent = false }) {
       let book = open();
       let lookedAt: bigint | undefined;
       for (const name of own) names.add(name);
@@ -154,8 +154,8 @@ export function openFollower(provider: Provider, deployment: Deployment, searche
   };
 }
 
-function eventNamesOf(contract: SystemContract): string[] {
+function eventNamesOf({ addresses }: Deployment, contract: SystemContract): string[] {
   const names: string[] = [];
-  INTERFACES[contract].forEachEvent(({ name }) => names.push(name));
+  interfacesOf(addresses)[contract].forEachEvent(({ name }) => names.push(name));
   return names;
 }

@@ -11,7 +11,7 @@ import { nodeErrorOf } from "../protocol/nodeError.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { isAlert, waitText, type Wait } from "../protocol/waits.ts";
 import { rentWaitOf, type EventFacts } from "../chain/paymentWait.ts";
-import { convertedAssets, rateRayOf, vaultsOf } from "../protocol/currencies.ts";
+import { convertedAssets, rateRayOf } from "../protocol/currencies.ts";
 import {
   Postponed,
   type Act,
@@ -23,7 +23,7 @@ import {
 } from "./action.ts";
 import { bondsKeeper } from "./bonds.ts";
 import { callerOf } from "./caller.ts";
-import { keepVault, marketKeeper } from "./capital.ts";
+import { marketKeeper } from "./capital.ts";
 import { DAY_ERRAND_COUNT } from "./compute/errands.ts";
 import { computeKeeper } from "./compute/market.ts";
 import { currencyKeeper } from "./currencies.ts";
@@ -67,10 +67,7 @@ export interface KeeperOptions {
    * state, and reports the rest as waiting.
    */
   readonly searchesApart?: boolean;
-  /**
-   * The account whose money pays for liquidations. The keeper looks after the vault and the markets only if it is
-   * given.
-   */
+  /** The account whose money pays for liquidations. The keeper looks after the markets only if it is given. */
   readonly capital?: string;
   /** If set, the keeper also shows breaches, cures and defaults, puts lots up for sale and closes facilities. */
   readonly isWarden?: boolean;
@@ -109,7 +106,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
   };
   const keepCurrencies = currencyKeeper(contracts, deployment, follower);
   const keepCompute = computeKeeper(contracts, deployment, { recorder, dustAssets, dayErrandCount }, follower);
-  const keepValue = valueKeeper(contracts, recorder, vaultsOf(deployment));
+  const keepValue = valueKeeper(contracts, recorder);
   const keepPower = powerKeeper(contracts, recorder, dustAssets);
   const keepBonds = bondsKeeper(contracts, deployment, dustAssets, follower);
   const keepFeed = feedKeeper(contracts, recorder, options.feedLotIds);
@@ -329,8 +326,6 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
       for (const { rent, cause } of [...rents.waiting.values()].flat()) defer({ rent, cause });
       for (const { subject, cause } of incomes) defer({ subject, cause });
       if (keepMarkets !== undefined) {
-        for (const place of vaultsOf(deployment))
-          await isolate(`vault of ${place.asset}`, () => keepVault(contracts, deployment, place, turn));
         isAtMarkets = true;
         await isolate("markets", () => keepMarkets(turn));
         isAtMarkets = false;

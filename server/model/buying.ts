@@ -117,7 +117,7 @@ export function resultsOf(
   const { outcomes, defaultLossAssets, stops = [], asOfAt } = answer;
   const results: TrancheResult[] = [];
   if (of.kind === "Senior") {
-    // A loan has no outcomes, and an older API gives it only the loss of a default.
+    // A loan has no outcomes.
     const runs = [...outcomes, { scenario: "Default" as const, classLossAssets: defaultLossAssets }, ...stops];
     for (const run of runs.filter((one) => one.classLossAssets.length > 0)) {
       const owedAssets = run.scenario === "Leaving" ? BigInt(run.classOwedAssets[of.classIndex]!) : size;
@@ -233,6 +233,6 @@ export function findLossOn(stakeAssets: bigint, lossBps: number): Loss {
 }
 
 /** What falls to `part` of `whole`, rounded down. */
-export function divideLoss({ stakeAssets, lostAssets }: Loss, part: bigint, whole: bigint): Loss {
+function divideLoss({ stakeAssets, lostAssets }: Loss, part: bigint, whole: bigint): Loss {
   return { stakeAssets: (stakeAssets * part) / max(1n, whole), lostAssets: (lostAssets * part) / max(1n, whole) };
 }

@@ -87,6 +87,8 @@ export async function indexSourceOf(
   return source === ZeroAddress ? null : source;
 }
 
+export type Vault = NonNullable<Contracts["vault"]>;
+
 /** An income vault, and the token that it holds. */
 export interface VaultPlace {
   readonly code: string;
@@ -102,19 +104,10 @@ export function vaultsOf({ addresses, vaults = [] }: Vaults): VaultPlace[] {
   return [{ code: DOLLAR, address: addresses.vault, asset: addresses.asset }, ...vaults];
 }
 
-/** The vault in a currency. Refuses a currency that has none. */
-export function vaultIn(deployment: Vaults, currency = DOLLAR): VaultPlace {
-  const vaults = vaultsOf(deployment);
-  const found = vaults.find(({ code }) => code === currency.trim().toUpperCase());
-  if (found !== undefined) return found;
-  const [shown, all] = [currency.slice(0, 60), vaults.map(({ code }) => code).join(", ")];
-  throw new Refusal("Config_NoVault", {
-    en: `There is no vault in "${shown}". Choose one of these currencies: ${all}.`,
-    ja: `「${shown}」建てのボールトはありません。次の通貨から選んでください：${all}。`,
-  });
-}
-
-/** The system's contracts, with this vault in the place of the dollar's. */
-export function withVault(contracts: Contracts, { code, address }: Omit<VaultPlace, "asset">): Contracts {
-  return code === DOLLAR ? contracts : { ...contracts, vault: contracts.vault.attach(address) as Contracts["vault"] };
+/** An older system's contracts, with this vault in the place of the dollar's. */
+export function withVault(
+  contracts: Contracts,
+  { code, address }: Omit<VaultPlace, "asset">,
+): Contracts & { readonly vault: Vault } {
+  return { ...contracts, vault: code === DOLLAR ? contracts.vault! : (contracts.vault!.attach(address) as Vault) };
 }

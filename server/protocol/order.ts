@@ -13,13 +13,16 @@ export type { Order } from "./fill.ts";
 /** The EIP-712 types of an order, read from the ABI. */
 export const ORDER = structOf(ShareExchange__factory.abi, "fill", "order");
 
-/** The EIP-712 types of a bound order: the order, and the most principal that may have been repaid per share. */
+/**
+ * The EIP-712 types of an order with the most principal that may have been repaid per share. Only older exchanges take
+ * it, and it is signed only for one before 0.3.0, which knows no other limit.
+ */
 export const BOUND_ORDER = extendedStruct(ORDER, "BoundOrder", { name: "maxRepaidRay", type: "uint256" });
 
 /** The last 32 bytes of a bound order's signature, by which the exchange recognises it. */
 export const BOUND_MARK = id("Rackbond Exchange: bound order") as Hex;
 
-/** The types and the mark of an order whose limit covers principal and income. Older exchanges do not know it. */
+/** The types and the mark of an order whose limit covers principal and income. */
 export const PAID_ORDER = extendedStruct(ORDER, "PaidBoundOrder", { name: "maxPaidRay", type: "uint256" });
 export const PAID_MARK = id("Rackbond Exchange: order bound to all payments") as Hex;
 
@@ -37,8 +40,8 @@ export interface TypedSigner {
 }
 
 /**
- * A maker's signature of an order. With `maxRepaidRay` the order is refused once the class token's
- * `principalPerShareRay` is above it.
+ * A maker's signature of an order. With `maxRepaidRay`, which only an older exchange takes, the order is refused once
+ * the class token's `principalPerShareRay` is above it.
  */
 export async function signOrder(
   signer: TypedSigner,

@@ -22,6 +22,7 @@ import { idle, later, Pen } from "../contracts/reports.ts";
 import { installedNodes } from "../packages/firstReading.ts";
 import { runHere } from "../worlds/commands.ts";
 import { startLeased } from "../worlds/leased.ts";
+import type { Release } from "../worlds/older.ts";
 import { installedPackage } from "../worlds/packages.ts";
 
 // A chain without any server of the platform. The oracles' last report is that of the last hour of January. An investor
@@ -35,10 +36,8 @@ const RANGE_COUNT = 40;
 
 export type Deserted = Awaited<ReturnType<typeof desertedWorld>>;
 
-export async function desertedWorld(closing: Closing) {
-  const made = await installedPackage("exit");
-  const installed = join(made.modules, "rackbond-exit", "rackbond-exit");
-
+/** The chain alone, with the contracts of a release or of today. */
+export async function desertedChain(closing: Closing, release?: Release) {
   const model = gpuModel("H100");
   const host = { seed: "exit", hostIndex: 0, gpuCount: 1, modelName: model.name, tdpW: model.tdpW, startAt: START_AT };
   const fleet = [0, 1].map((hostIndex) => ({ model, hosts: [generateHost({ ...host, hostIndex })], gpuCount: 1 }));
@@ -51,6 +50,7 @@ export async function desertedWorld(closing: Closing) {
     firstPaymentAt: PAYMENT_AT,
     callableAt: GONE_AT,
     startEpoch,
+    release,
   });
   closing.add(stop);
   const { cast, deployment } = world;
@@ -86,25 +86,11 @@ export async function desertedWorld(closing: Closing) {
   await reach(PAYMENT_AT);
   let snapshot: unknown = await provider.send("evm_snapshot", []);
 
-  const free = await freeProvider(chain.url, closing);
-  const oldestNode = [...installedNodes()].sort()[0]?.[1] ?? process.execPath;
-  const variablesOf = (by: Wallet) => ({
-    RACKBOND_DEPLOYMENT: "deployment.json",
-    RACKBOND_RPC_URL: free.url,
-    RACKBOND_GAS_KEY: `plain:${by.privateKey}`,
-  });
-  const runInstalled = (args: string[], by: Wallet) =>
-    new Promise<{ code: unknown; out: string; said: string }>((resolve) => {
-      execFile(oldestNode, [`${installed}.cjs`, ...args], { cwd: folder, env: variablesOf(by) }, (error, out, said) =>
-        resolve({ code: error?.code ?? 0, out, said }),
-      );
-    });
   return {
     ...world,
     folder,
-    made,
+    rpcUrl: chain.url,
     provider,
-    free,
     contracts,
     place,
     marketId,
@@ -112,19 +98,6 @@ export async function desertedWorld(closing: Closing) {
     holder,
     as,
     reach,
-    page: `${installed}.html`,
-    /** Runs the installed program, and returns all that it printed. */
-    async exit(by: Wallet, line: string, expectedCode = 0) {
-      const { code, out, said } = await runInstalled(line.split(" "), by);
-      expect(code, out + said).to.equal(expectedCode);
-      return out + said;
-    },
-    /** Runs a command of the whole program, and returns its result. */
-    async rackbond(by: Wallet, line: string) {
-      const { code, out, said } = await runHere(folder, variablesOf(by), [...line.split(" "), "--json"]);
-      expect(code, said).to.equal(0);
-      return JSON.parse(out) as Record<string, string>;
-    },
     cashOf: (wallet: Wallet) => contracts.classToken(addresses.asset).balanceOf(wallet),
     /** Gives money, and allows it to `spender`; by default to no contract. */
     give: (wallet: Wallet, assets: bigint, spender = wallet.address) =>
@@ -143,9 +116,51 @@ export async function desertedWorld(closing: Closing) {
       return createdIn(await send(contracts.facilities.create(facilitySettings(addresses, cast, offering))));
     },
     async reset() {
-      free.limit.blockCount = RANGE_COUNT;
       await provider.send("evm_revert", [snapshot]);
       snapshot = await provider.send("evm_snapshot", []);
+    },
+  };
+}
+
+export async function desertedWorld(closing: Closing) {
+  const made = await installedPackage("exit");
+  const installed = join(made.modules, "rackbond-exit", "rackbond-exit");
+
+  const w = await desertedChain(closing);
+  const { folder } = w;
+  const free = await freeProvider(w.rpcUrl, closing);
+  const oldestNode = [...installedNodes()].sort()[0]?.[1] ?? process.execPath;
+  const variablesOf = (by: Wallet) => ({
+    RACKBOND_DEPLOYMENT: "deployment.json",
+    RACKBOND_RPC_URL: free.url,
+    RACKBOND_GAS_KEY: `plain:${by.privateKey}`,
+  });
+  const runInstalled = (args: string[], by: Wallet) =>
+    new Promise<{ code: unknown; out: string; said: string }>((resolve) => {
+      execFile(oldestNode, [`${installed}.cjs`, ...args], { cwd: folder, env: variablesOf(by) }, (error, out, said) =>
+        resolve({ code: error?.code ?? 0, out, said }),
+      );
+    });
+  return {
+    ...w,
+    made,
+    free,
+    page: `${installed}.html`,
+    /** Runs the installed program, and returns all that it printed. */
+    async exit(by: Wallet, line: string, expectedCode = 0) {
+      const { code, out, said } = await runInstalled(line.split(" "), by);
+      expect(code, out + said).to.equal(expectedCode);
+      return out + said;
+    },
+    /** Runs a command of the whole program, and returns its result. */
+    async rackbond(by: Wallet, line: string) {
+      const { code, out, said } = await runHere(folder, variablesOf(by), [...line.split(" "), "--json"]);
+      expect(code, said).to.equal(0);
+      return JSON.parse(out) as Record<string, string>;
+    },
+    async reset() {
+      free.limit.blockCount = RANGE_COUNT;
+      await w.reset();
     },
   };
 }

@@ -21,11 +21,10 @@ describe("leaving with all servers gone", function () {
   this.timeout(900_000);
   const closing = openClosing();
   let w: Deserted;
-  let fixed: Wallet; // the lessee with a fixed rent
   let metered: Wallet;
   before(async () => {
     w = await desertedWorld(closing);
-    [fixed, metered] = w.cast.lessees as [Wallet, Wallet];
+    metered = w.cast.lessees[1]!;
   });
   beforeEach(() => w.reset());
   after(() => closing.close());
@@ -70,7 +69,7 @@ describe("leaving with all servers gone", function () {
     await subscribe(w.holder, (await w.create(HOSTILE)).facility, 1, 77n * USD);
     expect(await w.exit(w.holder, `show --account ${w.holder.address}`)).to.include("<img src=x> [2J Residual: 77.0");
     await w.reach(PAYMENT_AT + 2 * DAY);
-    await w.exit(w.holder, "redeem --yes");
+    expect(await w.exit(w.holder, "redeem --yes")).to.include("This deployment has no vault.");
     expect(await w.cashOf(w.holder)).to.equal(77n * USD);
   });
 
@@ -84,25 +83,6 @@ describe("leaving with all servers gone", function () {
     await w.exit(w.cast.lender, "close --yes");
     for (const wallet of [w.borrower, w.cast.lender]) expect(await positionOf(wallet)).to.deep.equal([0n, 0n, 0n]);
     expect(await w.cashOf(w.cast.lender)).to.be.above(w.seniorAssets);
-  });
-
-  it("a saver gets the vault's cash while values are fresh, and the rest after the lots are sold", async () => {
-    const { saver, equity } = w.cast;
-    await prepay();
-    expect(await w.exit(saver, "redeem --yes", 1)).to.include("Vault_BatchOpen");
-    await w.reach(PAYMENT_AT + 7200);
-    expect(await w.exit(saver, "redeem --yes", 1)).to.include("Vault_NotEnoughCash");
-    expect(await w.cashOf(saver)).to.be.above(w.seniorAssets / 40n);
-    await w.reach(at("2026-05-20"));
-    expect(await w.exit(saver, "redeem --yes", 1)).to.include("Vault_StaleValue");
-    await w.reach(at("2026-05-30"));
-    expect(await w.exit(saver, "wind-up --yes", 1)).to.include("Lot 2 waits for a buyer");
-    for (const wallet of [equity, fixed]) await w.give(wallet, w.costAssets);
-    for (const lotId of [1, 2]) await w.exit(equity, `buy --yes --lot ${lotId}`);
-    await w.exit(fixed, "settle --yes");
-    await w.exit(saver, "wind-up --yes");
-    await w.exit(saver, "redeem --yes");
-    expect(await w.cashOf(saver)).to.be.above(w.seniorAssets / 4n + w.seniorAssets / 40n);
   });
 
   it("a lessee gets its deposit back at the end of the lease, though no oracle ever came back", async () => {
@@ -154,7 +134,7 @@ describe("leaving with all servers gone", function () {
     for (const wallet of [w.holder, cast.equity]) await w.exit(wallet, "claim --yes");
     expect(await w.cashOf(w.holder)).to.be.above(await contracts.classToken(place.classTokens[0]!).balanceOf(w.holder));
     expect(await w.cashOf(cast.equity)).to.be.above(0n);
-    await rackbond(cast.lender, "invest order --side sell --shares 1000 --price 1000");
+    await rackbond(cast.lender, "invest order --side sell --shares 1000 --total-price 1000");
     await rackbond(w.holder, "invest fill --order order.json");
     expect(await contracts.classToken(classTokens[0]!).balanceOf(w.holder)).to.equal(1000n * USD);
   });

@@ -51,6 +51,7 @@ export function appraisalOf(cents: bigint) {
 }
 
 export const MARKET_ANSWERS = {
+  "markets.isBorrowingPaused": false,
   ...pricesOf(100n),
   "rateModel.borrowRateView": 0n,
   "markets.claimableIncome": 0n,

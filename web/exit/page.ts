@@ -2,11 +2,12 @@ import { getAddress } from "ethers";
 
 import { holdingsOf } from "../../server/exit/holdings.ts";
 import { openHolder, type Holder, type Step } from "../../server/exit/steps.ts";
-import { VERBS, type Verb } from "../../server/exit/verbs.ts";
+import { takeRequestsBack, VERBS, type Verb } from "../../server/exit/verbs.ts";
 import { messageOf } from "../../server/base/failure.ts";
 import { parseDeployment, type Deployment } from "../../server/protocol/deployment.ts";
 import { MAX_JSON_BYTES, jsonOf } from "../../server/protocol/files/json.ts";
 import { gasLimitOn } from "../../server/protocol/gasLimit.ts";
+import { isOlderSystem } from "../../server/protocol/released.ts";
 import { failureOf, openChain, type Chain } from "../wallet/chain.ts";
 import type { Eip1193Provider } from "../wallet/eip1193.ts";
 import { untilMined } from "../wallet/following.ts";
@@ -42,6 +43,14 @@ const WATCH: SearchWatch = {
     if (part("status").textContent !== text) part("status").textContent = text;
   },
   onEnd: () => void (part("status").textContent = "Working…"),
+};
+
+/** `redeem --cancel`. */
+const TAKE_BACK: Verb = {
+  name: "take back",
+  about: "cancel your waiting requests in the vault, and keep the shares",
+  choices: [],
+  run: takeRequestsBack,
 };
 
 let deployment: Deployment | undefined;
@@ -106,14 +115,18 @@ async function connect(wallet: Eip1193Provider): Promise<void> {
       button(verb.name, () => void working(() => run(verb, holder, chain))),
       verb.about,
     );
-  part("verbs").replaceChildren(...VERBS.map(rowOf));
+  const verbs = isOlderSystem(deployment.addresses) ? [...VERBS, TAKE_BACK] : VERBS;
+  part("verbs").replaceChildren(...verbs.map(rowOf));
   showHoldings(holder.account, await holdingsOf(holder, chosen()));
 }
 
 async function run(verb: Verb, holder: Holder, chain: Chain): Promise<void> {
   part("steps").replaceChildren();
   try {
-    await verb.run({ ...holder, offer: (step, effects) => offer(chain, step, effects), note: showLine }, chosen());
+    await verb.run(
+      { ...holder, offer: (step, effects) => offer(chain, step, effects), note: showLine, remark: showLine },
+      chosen(),
+    );
     if (part("steps").childElementCount === 0) showLine("There is nothing to do");
   } finally {
     showHoldings(holder.account, await holdingsOf(holder, chosen()));

@@ -4,7 +4,10 @@ import { answerOr, type Contracts } from "../../protocol/contracts.ts";
 import type { PublicDeployment } from "../../protocol/deployment.ts";
 import { RAY, WAD, YEAR_SEC } from "../../protocol/units.ts";
 
-/** The constants of `AdaptiveRate`: its target utilization, its speed in a year, and the limits of its yearly rate. */
+/**
+ * The constants of the adaptive rate of deployments before 0.4.0: its target utilization, its speed in a year, and the
+ * limits of its yearly rate.
+ */
 const ADAPTIVE = { target: 0.9, speed: 50, least: 0.001, most: 2 };
 
 type StoredMarket = MarketTotals & { readonly lastUpdateAt: bigint; readonly feeWad: bigint };
@@ -60,15 +63,16 @@ export async function rateAfterWad(
   { stored, elapsedSec }: { stored: StoredMarket; elapsedSec: bigint },
   totals: MarketTotals,
 ): Promise<bigint> {
+  const olderModel = contracts.released?.rateModel(params.irm);
   const [rateWad, startRay] = await Promise.all([
     rateOf(contracts, params, { ...stored, ...totals, lastUpdateAt: stored.lastUpdateAt + elapsedSec }),
-    answerOr(contracts.rateModel(params.irm).rateAtTargetPerSecondRay(id), 0n),
+    olderModel === undefined ? 0n : answerOr(olderModel.rateAtTargetPerSecondRay(id), 0n),
   ]);
   // The action first accrues interest, which moves an adaptive rate. The contract has no view of that.
   return startRay === 0n ? rateWad : (rateWad * movedRateRay(startRay, stored, elapsedSec)) / startRay;
 }
 
-/** The rate at target of `AdaptiveRate` after a time with these totals. It is precise enough for a preview. */
+/** The adaptive rate at target after a time with these totals. It is precise enough for a preview. */
 function movedRateRay(startRay: bigint, totals: MarketTotals, elapsedSec: bigint): bigint {
   const { target, speed, least, most } = ADAPTIVE;
   const off = totals.totalSupplyAssets === 0n ? 0 : Number(utilizationWad(totals)) / Number(WAD) - target;
@@ -79,10 +83,8 @@ function movedRateRay(startRay: bigint, totals: MarketTotals, elapsedSec: bigint
 }
 
 async function rateOf(contracts: Contracts, params: MarketPlace["params"], market: StoredMarket): Promise<bigint> {
-  const model = contracts.rateModel(params.irm);
-  // A rate model without a state has no separate view.
-  return (
-    (await answerOr(model.borrowRateView(params, market), undefined)) ??
-    (await model.borrowRate.staticCall(params, market))
-  );
+  const olderModel = contracts.released?.rateModel(params.irm);
+  // Only the adaptive rate has a state, and so a separate view.
+  const adaptiveWad = olderModel && (await answerOr(olderModel.borrowRateView(params, market), undefined));
+  return adaptiveWad ?? (await contracts.rateModel(params.irm).borrowRate.staticCall(params, market));
 }

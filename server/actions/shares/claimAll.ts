@@ -1,5 +1,4 @@
 import { sum } from "../../protocol/bigints.ts";
-import { vaultsOf } from "../../protocol/currencies.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import type { Portfolio } from "../../schemas/money.ts";
 import type { ActionContext, Plan } from "../action.ts";
@@ -8,10 +7,9 @@ import type { MarketPlace } from "../lending/marketNow.ts";
 import { claimIncome, repayFromIncome } from "../lending/markets.ts";
 import { claim } from "./shares.ts";
 import { tryPlan } from "../trial.ts";
-import { take } from "../vault/vault.ts";
 import { holdingOf, walletEffect } from "../stablecoin/wallet.ts";
 
-// One plan for all money that is ready: from shares in the wallet, from shares posted as collateral, and from vaults.
+// One plan for all money that is ready: from shares in the wallet, and from shares posted as collateral.
 
 const WORDS = {
   held: (symbol: string) => ({ en: `Payments of ${symbol}`, ja: `${symbol}の分配金` }),
@@ -19,7 +17,6 @@ const WORDS = {
     en: `Payments of ${symbol} in collateral`,
     ja: `担保に差し入れた${symbol}の分配金`,
   }),
-  redeemed: (symbol: string) => ({ en: `Redemption of ${symbol}`, ja: `${symbol}の償還金` }),
   repaid: (symbol: string) => ({ en: `Repay with the payments of ${symbol}`, ja: `${symbol}の分配金で返済` }),
   refused: (source: Text) => ({
     en: `${source.en}: this cannot be claimed now, and stays yours. Claim again afterwards to see the reason.`,
@@ -27,11 +24,11 @@ const WORDS = {
   }),
 };
 
-const NOTHING_READY = ["Invest_NothingToClaim", "Invest_NoIncome", "Invest_NothingReady"];
+const NOTHING_READY = ["Invest_NothingToClaim", "Invest_NoIncome"];
 const NOTHING_TO_REPAY = ["Invest_NoIncome", "Market_NotOneAmount"];
 
 /** The parts of a portfolio to claim from. */
-export type Claimable = Partial<Pick<Portfolio, "positions" | "loans" | "vault" | "otherVaults">>;
+export type Claimable = Partial<Pick<Portfolio, "positions" | "loans">>;
 
 interface Source {
   readonly label: Text;
@@ -44,10 +41,7 @@ async function marketOf({ contracts }: ActionContext, id: string): Promise<Marke
   return { id, params: { loanToken, collateralToken, oracle, irm, lltv } };
 }
 
-function sourcesOf(
-  context: ActionContext,
-  { positions = [], loans = [], vault, otherVaults = [] }: Claimable,
-): Source[] {
+function sourcesOf(context: ActionContext, { positions = [], loans = [] }: Claimable): Source[] {
   const isReady = ({ claimableAssets }: { claimableAssets: string }) => claimableAssets !== "0";
   return [
     ...positions.filter(isReady).map((position) => ({
@@ -62,11 +56,6 @@ function sourcesOf(
         asset,
         plan: async () => await claimIncome.plan(context, { market: await marketOf(context, id) }),
       })),
-    ...[...(vault ? [vault] : []), ...otherVaults].filter(isReady).map(({ symbol, asset }) => ({
-      label: WORDS.redeemed(symbol),
-      asset,
-      plan: () => take.plan(context, { currency: vaultsOf(context.deployment).find((one) => one.asset === asset) }),
-    })),
   ];
 }
 

@@ -1,20 +1,10 @@
 import type { PortalApi } from "../action.ts";
 import { readLendersLoss } from "../lending/lendersLoss.ts";
-import {
-  divideLoss,
-  findLoss,
-  findLossOn,
-  maturityOf,
-  returnsOf,
-  type Loss,
-  type TrancheResult,
-} from "../../model/buying.ts";
+import { findLoss, findLossOn, maturityOf, returnsOf, type Loss } from "../../model/buying.ts";
 import { lostBpsOf } from "../../model/lendersLoss.ts";
-import { blended, type Prospect } from "../../model/netValue.ts";
-import { sum } from "../../protocol/bigints.ts";
+import type { Prospect } from "../../model/netValue.ts";
 import { WAD } from "../../protocol/units.ts";
 import type { Facility } from "../../schemas/api.ts";
-import type { Vault, VaultHolding } from "../../schemas/exchange.ts";
 import type { CalendarDate } from "../../schemas/facilities.ts";
 import type { Market } from "../../schemas/markets.ts";
 import type { EquityOutcomes } from "../../schemas/outcomes.ts";
@@ -35,9 +25,8 @@ export interface HoldingProspect extends Prospect {
 
 export const UNKNOWN_PROSPECT: HoldingProspect = { yieldBps: null, lossBps: null, findLoss: () => null };
 
-/** A tranche's prospect, its loss if all lessees default and GPU prices halve, and its last scheduled payment date. */
+/** A tranche's prospect, and its last scheduled payment date. */
 export interface TrancheOutlook extends HoldingProspect {
-  readonly findDownturnLoss: HoldingProspect["findLoss"];
   readonly maturityAt: string | null;
 }
 
@@ -54,56 +43,20 @@ export async function readTranche(api: PortalApi, address: string, classIndex: n
   const isRaising = facility.state === "Raising";
   const priceWad = isRaising ? WAD : isUsable ? BigInt(entryPriceWad ?? 0) : 0n;
   const returns = returnsOf({ facility, value, calendar: calendar.items }, of, outcomes, priceWad);
-  const { Base: base, Default: stopped, Downturn: downturn } = returns.results;
+  const { Base: base, Default: stopped } = returns.results;
   const worstBps = returns.worst === undefined ? null : Math.round(returns.worst.lowest.rate * 10_000);
   const yieldBps = returns.isCallable ? worstBps : isRaising ? returns.waitedYieldBps : returns.yieldBps;
   // A schedule that the rent cannot meet gives no yield.
   const isShort = of.kind === "Senior" && (base?.lossBps ?? 0) > 0;
-  const findLossIn = (result: TrancheResult | undefined, { shares, assets }: Held) =>
-    result === undefined || (assets === null && of.kind !== "Senior")
+  const findLossOf = ({ shares, assets }: Held) =>
+    stopped === undefined || (assets === null && of.kind !== "Senior")
       ? null
-      : findLoss(facility, of, result, { shares, paidAssets: assets ?? 0n });
+      : findLoss(facility, of, stopped, { shares, paidAssets: assets ?? 0n });
   return {
     yieldBps: priceWad === 0n || isShort ? null : yieldBps,
     lossBps: stopped?.lossBps ?? null,
-    findLoss: (held) => findLossIn(stopped, held),
-    findDownturnLoss: (held) => findLossIn(downturn, held),
+    findLoss: findLossOf,
     maturityAt: maturityOf(calendar.items, classIndex) ?? null,
-  };
-}
-
-/** A vault's prospect, and that of each tranche in it. */
-export interface VaultProspects extends HoldingProspect {
-  readonly downturnBps: number | null;
-  /** The yield without the vault's cash. */
-  readonly investedYieldBps: number | null;
-  readonly tranches: readonly (TrancheOutlook & { readonly classToken: string })[];
-}
-
-/** The prospect of a vault's present holdings. Without a currency it is the dollar's vault. */
-export async function readVaultProspects(api: PortalApi, currency: string | undefined): Promise<VaultProspects> {
-  const query: Record<string, string> = currency === undefined ? {} : { currency };
-  const [vault, holdings] = await Promise.all([
-    api.request<Vault>("GET", `v1/vault?${new URLSearchParams(query).toString()}`),
-    api.list<VaultHolding>("v1/vault/holdings", "after", query),
-  ]);
-  const parts = holdings
-    .filter(({ shares }) => shares !== "0")
-    .map(async ({ facility, classIndex, classToken, shares, isUsable, exitAssets }) => {
-      const outlook = await readTranche(api, facility, classIndex);
-      const held = { shares: BigInt(shares), assets: isUsable ? BigInt(exitAssets) : null };
-      return { ...outlook, ...held, classToken, loss: outlook.findLoss(held) };
-    });
-  const [tranches, allAssets] = [await Promise.all(parts), BigInt(vault.exitAssets)];
-  const inDownturn = tranches.map((one) => ({ ...one, loss: one.findDownturnLoss(one) }));
-  const { yieldBps, lossBps, loss } = blended(tranches, allAssets);
-  return {
-    yieldBps,
-    lossBps,
-    findLoss: ({ assets }) => (loss === null || assets === null ? null : divideLoss(loss, assets, allAssets)),
-    downturnBps: blended(inDownturn, allAssets).lossBps,
-    investedYieldBps: blended(tranches, sum(tranches.map(({ assets }) => assets ?? 0n))).yieldBps,
-    tranches,
   };
 }
 

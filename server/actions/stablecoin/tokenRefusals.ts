@@ -1,7 +1,6 @@
 import { ZeroAddress, dataSlice, getAddress } from "ethers";
 
 import { answerOr, explainRevert, failedCallOf } from "../../protocol/contracts.ts";
-import { vaultsOf } from "../../protocol/currencies.ts";
 import { namedAddresses } from "../../protocol/deployment.ts";
 import { isContractFailure } from "../../protocol/nodeError.ts";
 import { Refusal } from "../../protocol/refusal.ts";
@@ -143,8 +142,7 @@ async function laterTransfersOf(view: ChainView, caller: string, approval: Call)
   const [token, spender] = [approval.to, spenderOf(approval)];
   if (spender !== view.deployment.addresses.exchange)
     return { token, transfers: [{ sender: caller, spender, recipient: spender, isOwed: true }] };
-  const vault = vaultsOf(view.deployment).find(({ address, asset }) => token === address || token === asset);
-  const asset = vault?.asset ?? (await answerOr(assetOfClass(view, token), token));
+  const asset = token === view.deployment.addresses.asset ? token : await answerOr(assetOfClass(view, token), token);
   return { token: asset, transfers: [asset === token ? { sender: caller, spender } : { spender, recipient: caller }] };
 }
 

@@ -1,6 +1,6 @@
 import type { Interface, Result } from "ethers";
 
-import { answerOr, INTERFACES, type ContractName } from "../../protocol/contracts.ts";
+import { answerOr, interfacesOf, type ContractName } from "../../protocol/contracts.ts";
 import { vaultsOf } from "../../protocol/currencies.ts";
 import { namedAddresses } from "../../protocol/deployment.ts";
 import type { ActionContext, Call } from "../action.ts";
@@ -63,7 +63,7 @@ const DIRECT: Flows = {
     collect: paysOut,
   },
   markets: { supply: deposits, "repay liquidate bid": pays, "withdraw borrow claimIncome": paysOut },
-  vault: { "deposit depositAtLeast mint": deposits, buyClaim: pays, "redeem withdraw": paysOut },
+  vault: { redeem: paysOut },
   bonds: { "post giveCover giveCoverTo": pays, "withdraw endCover claimTo": paysOut, claim: paysClaim },
   disputes: { dispute: pays, claim: paysClaim, claimTo: paysOut },
   power: { announce: deposits, reclaim: paysOut },
@@ -104,18 +104,6 @@ const INDIRECT: Flows = {
   vault: {
     claimIncome: async (call) => [{ sender: await facilityOf(call, call.args[0]), recipient: call.target }],
     refund: ({ target, args }) => [{ sender: args[0] as string, recipient: target }],
-    async subscribe(call) {
-      const facility = await facilityOf(call, call.args[0]);
-      return [{ sender: call.target, spender: facility, recipient: facility }];
-    },
-    buyClaim: async (call) => [
-      { sender: call.deployment.addresses.leases, recipient: await facilityOf(call, call.args[0]) },
-    ],
-    "buy sell": ({ deployment, target, args }) => {
-      const { maker, isSell } = args["order"] as { maker: string; isSell: boolean };
-      const [sender, recipient] = isSell ? [target, maker] : [maker, target];
-      return [{ sender, spender: deployment.addresses.exchange, recipient }];
-    },
   },
 };
 
@@ -142,7 +130,7 @@ async function transfersIn(
 ): Promise<TokenTransfers | undefined> {
   const { contract, flows } = flowsOf(tables, view, call) ?? {};
   if (contract === undefined || flows === undefined) return undefined;
-  const { args } = INTERFACES[contract].parseTransaction(call)!;
+  const { args } = interfacesOf(view.deployment.addresses)[contract].parseTransaction(call)!;
   const [token, ...transfers] = await Promise.all([
     givenToken ?? (contract === "leases" ? leaseTokenOf(view, args) : tokenOf(view, call)),
     ...flows.map(async (flow) => await flow({ ...view, caller, target: call.to, args })),
@@ -152,7 +140,8 @@ async function transfersIn(
 
 function flowsOf(tables: readonly Flows[], view: ChainView, { to, data }: Call) {
   for (const contract of candidatesAt(view, to)) {
-    const name = (INTERFACES[contract] as Interface).getFunction(data.slice(0, 10))?.name ?? "";
+    const name =
+      (interfacesOf(view.deployment.addresses)[contract] as Interface).getFunction(data.slice(0, 10))?.name ?? "";
     const flows = tables
       .flatMap((table) => Object.entries(table[contract] ?? {}))
       .flatMap(([names, flow]) => (names.split(" ").includes(name) ? [flow] : []));

@@ -21,7 +21,7 @@ export async function readOrderState(contracts: Contracts, order: Order, signatu
   const [index, shares] = await contracts.exchange.statusOf(order, signature, ZeroAddress);
   const status = ORDER_STATUSES[Number(index)] ?? "BadSignature";
   if (status !== "Open") return { status, fillableShares: shares };
-  // The exchange also trades tokens without a gate, such as a vault's shares.
+  // The exchange also trades tokens without a gate.
   const token = contracts.classToken(order.shareToken);
   const [isAllowed, freeShares] = await Promise.all([
     answerOr(order.isSell ? token.canSend(order.maker) : token.canReceive(order.maker), true),

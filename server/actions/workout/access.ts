@@ -7,14 +7,10 @@ import type { Text } from "../figures.ts";
 
 // Whether a contract has a workout function, and whether this account may call it now.
 
-/** Refuses a contract from before 0.4.0. `remedy` says what can be done there instead. */
-export async function demandWorkout(
-  kind: "facility" | "vault",
-  contract: Parameters<typeof lacksWorkout>[1],
-  remedy: Text,
-): Promise<void> {
-  demand(!(await lacksWorkout(kind, contract)), "Workout_OlderContracts", {
-    en: `This ${kind} runs on contracts from before version 0.4.0, which lack this function. ${remedy.en}`,
+/** Refuses a facility from before 0.4.0. `remedy` says what can be done there instead. */
+export async function demandWorkout(facility: Parameters<typeof lacksWorkout>[1], remedy: Text): Promise<void> {
+  demand(!(await lacksWorkout("facility", facility)), "Workout_OlderContracts", {
+    en: `This facility runs on contracts from before version 0.4.0, which lack this function. ${remedy.en}`,
     ja: `バージョン0.4.0より前のコントラクトには、この機能がありません。${remedy.ja}`,
   });
 }

@@ -24,8 +24,8 @@ const WORDS = {
     ja: "期限までは、早期償還、担保権の実行、競売の開始、リース先の債務不履行の宣言ができません。進行中の競売は価格が止まりますが、購入はできます。利息、遅延損害金、分配日、治癒期間は進行し、ハードウェアの価値は下がります。",
   },
   doubt: {
-    en: "Overdue rent stays in doubt until it is paid, the lease is in default or the lessee's rating is withdrawn. Meanwhile tranches that are not covered without it have no price, and a vault that holds one pays no redemption.",
-    ja: "延滞賃料の疑義は、支払い、債務不履行、格付けの撤回まで続きます。その間、その賃料なしでは保全されないトランシェには価格がなく、それを保有するボールトは償還を支払いません。",
+    en: "Overdue rent stays in doubt until it is paid, the lease is in default or the lessee's rating is withdrawn. Meanwhile tranches that are not covered without it have no price.",
+    ja: "延滞賃料の疑義は、支払い、債務不履行、格付けの撤回まで続きます。その間、その賃料なしでは保全されないトランシェには価格がありません。",
   },
   uncured: (leaseId: bigint) => ({
     en: `Lease ${leaseId} has arrears whose cure period is over. Its default would end it for good, so have them paid first.`,
@@ -51,7 +51,7 @@ export const standstill = defineAction({
   async plan(context, { facility: named, days: dayCount }) {
     const { address, name } = await lenderNamed(context, named);
     const facility = context.contracts.facility(address);
-    await demandWorkout("facility", facility, WORDS.older);
+    await demandWorkout(facility, WORDS.older);
     await demandState(context, address, PAYING_STATES);
     const [nowAt, formerUntilAt, grantedSec] = await Promise.all([
       chainTimeAt(context),

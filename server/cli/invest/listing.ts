@@ -10,13 +10,12 @@ import { TERM_WORDS, termLines } from "../../wording/termLines.ts";
 import { DEBT_WORDS, debtLines } from "../../wording/debtTerms.ts";
 import { indented } from "../printer.ts";
 import type { VerbResult } from "../verb.ts";
-import { unitAt } from "./units.ts";
+import { readSettlementUnit } from "./units.ts";
 
 /** `rackbond invest listing`: what a subscriber should read first. */
 export async function listingOf(api: ApiClient, address: string): Promise<VerbResult> {
   const facility = await api.request<Facility>("GET", `v1/facilities/${address}`);
-  const { cautions, assetSymbol, assetDecimalCount } = facility;
-  const { ruleCautions = [], plantedLeaseIds, formerLeases } = facility as Partial<Facility>; // the API of an older version lacks them
+  const { cautions, plantedLeaseIds, formerLeases, assetSymbol, assetDecimalCount } = facility;
   const listing = await api.request<FacilityListing>("GET", `v1/facilities/${address}/listing`);
   const unit = { symbol: assetSymbol, decimalCount: assetDecimalCount };
   const { chainTimeAt } = await api.request<Summary>("GET", "v1/summary");
@@ -26,7 +25,7 @@ export async function listingOf(api: ApiClient, address: string): Promise<VerbRe
     amount: (assets: bigint | string) => `${termText(BigInt(assets), assetDecimalCount)} ${assetSymbol}`,
     words: TERM_WORDS.en,
   };
-  const dollars = formatterOf(await unitAt(api));
+  const dollars = formatterOf(await readSettlementUnit(api));
   const lotLines = ({ lot, lease }: FacilityListing["lots"][number]) => [
     `Lot ${lot.lotId}: ${lot.gpuCount} × ${lot.modelName} in ${format.country(lot.country)}`,
     ...indented([
@@ -41,11 +40,9 @@ export async function listingOf(api: ApiClient, address: string): Promise<VerbRe
     ]),
   ];
   return {
-    json: { facility: address, cautions, ruleCautions, plantedLeaseIds, formerLeases, ...listing },
+    json: { facility: address, cautions, plantedLeaseIds, formerLeases, ...listing },
     lines: [
-      ...[...plantingCautions(facility), ...cautions, ...ruleCautions, ...callCautions(facility)].map(
-        ({ text }) => `WARNING: ${text}`,
-      ),
+      ...[...plantingCautions(facility), ...cautions, ...callCautions(facility)].map(({ text }) => `WARNING: ${text}`),
       ...exits.map(({ en }) => `WARNING: ${en}`),
       ...debtLines(facility, DEBT_WORDS.en, format.amount).map(({ label, text }) => `${label}: ${text}`),
       ...listing.lots.flatMap(lotLines),

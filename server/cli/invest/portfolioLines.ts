@@ -25,20 +25,18 @@ function valueNote({
   return `The value of ${symbol} is not usable now; it is that of ${moment(valueComputedAt)}.`;
 }
 
-/** The net value in each token, with the parts that the table of sums lacks. The API of 0.7.0 does not give them. */
+/** The net value in each token, with the parts that the table of sums lacks. */
 function netValueLines(wealth: readonly Wealth[]): string[] {
-  const lines = wealth
-    .filter((one) => "netValueAssets" in one)
-    .map((one) => {
-      const shown = (assets: bigint | string | null) => (assets === null ? UNKNOWN.en : money(assets, unitIn(one)));
-      const owed =
-        one.facilityDebtAssets === "0" ? "" : `, and after ${shown(one.facilityDebtAssets)} owed to facilities`;
-      return `  Net value: ${shown(netValueOf(one, one.assetDecimalCount))}, with ${shown(one.cashAssets)} in the wallet${owed}.`;
-    });
+  const lines = wealth.map((one) => {
+    const shown = (assets: bigint | string | null) => (assets === null ? UNKNOWN.en : money(assets, unitIn(one)));
+    const owed =
+      one.facilityDebtAssets === "0" ? "" : `, and after ${shown(one.facilityDebtAssets)} owed to facilities`;
+    return `  Net value: ${shown(netValueOf(one, one.assetDecimalCount))}, with ${shown(one.cashAssets)} in the wallet${owed}.`;
+  });
   return lines.length === 0 ? [] : [...lines, `  ${NET_VALUE_WORDS.en.notCounted}`];
 }
 
-/** A portfolio as a statement: first the sums, then a row for each class, the vault and each loan. */
+/** A portfolio as a statement: first the sums, then a row for each class, older vault and loan. */
 export function portfolioLines(portfolio: Portfolio, usual: Unit): string[] {
   const { account, asOfAt, positions, vault, otherVaults = [], loans, facilityLoans = [], wealth } = portfolio;
   const vaults = vault === null ? otherVaults : [vault, ...otherVaults];
@@ -62,9 +60,10 @@ export function portfolioLines(portfolio: Portfolio, usual: Unit): string[] {
     `Portfolio of ${account} on ${moment(asOfAt)}${isEmpty ? ": it has nothing yet" : ""}`,
     ...section(
       "In all",
-      ["net, without cash", "tranches", "vault", "lent", "to claim", "debt"],
+      ["net, without cash", "tranches", ...(vaults.length > 0 ? ["vault"] : []), "lent", "to claim", "debt"],
       wealth.map((one) => {
-        const parts = [one.classAssets, one.vaultAssets, one.lentAssets, one.claimableAssets, one.debtAssets];
+        const inVaults = vaults.length > 0 ? [one.vaultAssets] : [];
+        const parts = [one.classAssets, ...inVaults, one.lentAssets, one.claimableAssets, one.debtAssets];
         return [netInvestedOf(one, one.assetDecimalCount), ...parts].map((assets) => money(assets, unitIn(one)));
       }),
     ),
@@ -88,7 +87,7 @@ export function portfolioLines(portfolio: Portfolio, usual: Unit): string[] {
     ),
     ...notes.map((note) => `  ${note}`),
     ...section(
-      "Income vault",
+      "Income vault (leave it with rackbond exit redeem)",
       ["shares", "in the queue", "cost", "worth", "realised", "to claim"],
       vaults.map((one) => [
         ...[one.shares, one.queuedShares].map((shares) => number(shares, one.shareDecimalCount)),
@@ -105,7 +104,7 @@ export function portfolioLines(portfolio: Portfolio, usual: Unit): string[] {
         one.symbol,
         ...[one.supplyAssets, one.borrowAssets, one.incomeAssets].map((assets) => money(assets, unitOf(one.asset))),
         health(one.healthWad),
-        rate(one.borrowAssets === "0" ? null : ((one as Partial<typeof one>).borrowRateBps ?? null)),
+        rate(one.borrowAssets === "0" ? null : one.borrowRateBps),
       ]),
     ),
     ...section(

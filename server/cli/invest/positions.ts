@@ -3,11 +3,10 @@ import type { Command } from "commander";
 import { addressIn } from "../../actions/fields.ts";
 import { marketNow, type MarketPlace } from "../../actions/lending/marketNow.ts";
 import { marketsIn } from "../../actions/lending/markets.ts";
-import { inVault, requestsOf, waitingIn } from "../../actions/vault/vault.ts";
 import { unitOf } from "../../actions/stablecoin/wallet.ts";
+import { listVaults, readVaultStake, type HeldVault } from "../../exit/vaultStake.ts";
 import { healthOf, suppliedAssets } from "../../model/market.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
-import { vaultsOf } from "../../protocol/currencies.ts";
 import { assetFacts } from "../../wording/refusals/telling.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { runWithKey, type ChainContext, type VerbResult } from "../verb.ts";
@@ -19,9 +18,7 @@ type InToken = ReturnType<typeof assetFacts>;
 /** Adds `invest positions`. */
 export function addPositions(invest: Command): void {
   withKey(invest.command("positions"), INVEST.whose)
-    .description(
-      "show what an account has, from the chain alone: tranche shares, payments to claim, vault shares, loans",
-    )
+    .description("show what an account has, from the chain alone: tranche shares, payments to claim, loans")
     .option("--account <address>", "account to show instead of the key's own")
     .action((options: SendingOptions & { readonly account?: string }, own: Command) =>
       runWithKey(options, own, INVEST, (context) => positions(context, addressIn(options.account ?? context.account))),
@@ -34,7 +31,7 @@ async function positions(context: ChainContext, account: string): Promise<VerbRe
     contracts.classToken(deployment.addresses.asset).balanceOf(account),
     classesOf(context, account),
     loansOf(context, account),
-    Promise.all(vaultsOf(deployment).map(async (place) => await vaultOf(await inVault(context, place), account))),
+    Promise.all(listVaults(context).map((held) => vaultOf(context, held, account))),
   ]);
   const [vault, ...otherVaults] = vaults;
   const cash = (assets: bigint, one: InToken) =>
@@ -69,7 +66,7 @@ async function positions(context: ChainContext, account: string): Promise<VerbRe
         ]),
       ),
       ...section(
-        "Income vault",
+        "Income vault (leave it with rackbond exit redeem)",
         ["shares", "worth", "in the queue", "to claim"],
         vaults.filter((one) => one.vaultShares + one.readyAssets + one.queuedVaultShares > 0n).map(vaultRow),
       ),
@@ -90,15 +87,17 @@ async function positions(context: ChainContext, account: string): Promise<VerbRe
   };
 }
 
-async function vaultOf({ contracts, asset }: ChainContext, account: string) {
-  const [vaultShares, readyAssets, requests] = await Promise.all([
-    contracts.vault.balanceOf(account),
-    contracts.vault.maxWithdraw(account),
-    requestsOf({ contracts, account }),
+/** What an account has in a vault of an older deployment. */
+async function vaultOf(context: ChainContext, { vault, address, asset }: HeldVault, account: string) {
+  const [stake, cash, share] = await Promise.all([
+    readVaultStake(vault, account),
+    unitOf(context, asset),
+    unitOf(context, address),
   ]);
-  const exitAssets = await contracts.vault.convertToAssets(vaultShares);
-  const units = { ...assetFacts(asset), shareDecimalCount: decimalsOf(asset).vaultShares };
-  return { vaultShares, exitAssets, readyAssets, queuedVaultShares: waitingIn(requests), ...units };
+  const vaultShares = stake.heldShares + stake.cancelledShares;
+  const exitAssets = await vault.convertToAssets(vaultShares);
+  const units = { ...assetFacts(cash), shareDecimalCount: share.decimalCount };
+  return { vaultShares, exitAssets, readyAssets: stake.readyAssets, queuedVaultShares: stake.waitingShares, ...units };
 }
 
 async function classesOf({ contracts, deployment }: ChainContext, account: string) {

@@ -14,14 +14,12 @@ import { amount, figureText } from "../../actions/figures.ts";
 import { apiAt, type ApiClient } from "../../base/apiClient.ts";
 import { callCautions, isCallablePurchase, plantingCautions } from "../../protocol/financing/cautions.ts";
 import type { Facility } from "../../schemas/api.ts";
-import type { OrderRecord, Vault, VaultHolding } from "../../schemas/exchange.ts";
+import type { OrderRecord } from "../../schemas/exchange.ts";
 import type { CalendarDate } from "../../schemas/facilities.ts";
 import { BASIS_METHODS, type BasisMethod, type Portfolio, type TaxYear } from "../../schemas/money.ts";
 import { TAX_FORMS, taxFilePath, type TaxForm } from "../../schemas/taxForms.ts";
 import type { FacilityValue } from "../../schemas/values.ts";
-import type { VaultOutlook } from "../../schemas/vaultOutlook.ts";
 import { coverText } from "../../wording/ratios.ts";
-import { exactSpan } from "../../wording/termLines.ts";
 import { typedAddress } from "../../wording/typedAddress.ts";
 import { apiBeside } from "../apiBeside.ts";
 import { apiOption } from "../apiOption.ts";
@@ -29,22 +27,19 @@ import { withKey, type SendingOptions } from "../commandContext.ts";
 import { indented, tableLines } from "../printer.ts";
 import { argumentOf } from "../typedArgument.ts";
 import { printVerbResult, runWithKey, type KeyContext, type VerbResult } from "../verb.ts";
-import { unitAt } from "./units.ts";
 import { listingOf } from "./listing.ts";
 import { demandWritable } from "./outFile.ts";
 import { portfolioLines } from "./portfolioLines.ts";
-import { moment, money, number, rate, section, sharePrice } from "./statement.ts";
+import { moment, money, number, rate } from "./statement.ts";
 import { decimalsOf, INVEST } from "./style.ts";
 
-// The verbs that show what a portal knows: its facilities, its vault, and an account's portfolio and tax files.
+// The verbs that show what a portal knows: its facilities, and an account's portfolio and tax files.
 
 const FILE_LIMITS = { timeoutMs: 600_000, limitBytes: 256 << 20 };
-const SHOWN_INFLOW_COUNT = 3;
 
 interface Options extends SendingOptions {
   readonly api: string;
   readonly facility: string;
-  readonly currency?: string;
   readonly method: BasisMethod;
   readonly year: string;
   readonly form: TaxForm | "pdf";
@@ -74,17 +69,7 @@ export function addReading(invest: Command): void {
     ),
     (api, { facility }) => listingOf(api, facility),
   );
-  keyless(
-    verb("vault", "show what the vault earned and holds, who allocates, and its queue").option(
-      "--currency <code>",
-      "currency of the vault, such as JPY; default: USD",
-    ),
-    vault,
-  );
-  keyed(
-    verb("portfolio", "show your tranches, vault shares and loans with cost, income and return"),
-    portfolio,
-  ).addOption(method());
+  keyed(verb("portfolio", "show your tranches and loans with cost, income and return"), portfolio).addOption(method());
   keyed(verb("tax", "save all you did in a year, for a tax adviser or a tax program"), tax)
     .requiredOption("--year <year>", "calendar year, in UTC", yearIn)
     .addOption(
@@ -140,8 +125,7 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
     );
     const netAssets = value.computedAt === null ? null : value.exitAssets;
     const coverBps = facility.cover?.ratioBps ?? null;
-    // The API of an older version does not tell of these.
-    const { arrears = null, cautions = [], ruleCautions = [], listedLotIds = [] } = facility as Partial<Facility>;
+    const { arrears, cautions, listedLotIds } = facility;
     const unit = { symbol: assetSymbol, decimalCount: assetDecimalCount };
     const calendar = (await api.request<{ items: CalendarDate[] }>("GET", `v1/facilities/${address}/calendar`)).items;
     const quotes = await Promise.all(
@@ -171,7 +155,7 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
         ...(arrears === null
           ? []
           : [`IN ARREARS: ${figureText(amount(BigInt(arrears.totalAssets), unit))} since ${moment(arrears.sinceAt)}`]),
-        ...[...plantingCautions(facility), ...cautions, ...ruleCautions, ...callCautions(facility)].map(
+        ...[...plantingCautions(facility), ...cautions, ...callCautions(facility)].map(
           ({ text }) => `WARNING: ${text}`,
         ),
         ...(await earlyExitWarnings(api, address, unit)).map(({ en }) => `WARNING: ${en}`),
@@ -210,7 +194,6 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
       state,
       arrears,
       cautions,
-      ruleCautions,
       plantedLeaseIds: facility.plantedLeaseIds,
       formerLeases: facility.formerLeases,
       listedLotIds,
@@ -227,77 +210,6 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
     json: { facilityCount: shown.length, facilities: shown },
     lines: shown.length === 0 ? ["There are no facilities yet."] : lines,
   };
-}
-
-async function vault(api: ApiClient, { currency }: Options): Promise<VerbResult> {
-  const query: Record<string, string> = currency === undefined ? {} : { currency: currency.toUpperCase() };
-  const search = currency === undefined ? "" : `?${String(new URLSearchParams(query))}`;
-  const now = await api.request<Vault>("GET", `v1/vault${search}`);
-  const { symbol: assetSymbol, decimalCount: assetDecimalCount } = await unitAt(api, now.asset);
-  const { earnings, allocators, curators, inflows } = await api.request<VaultOutlook>(
-    "GET",
-    `v1/vault/outlook${search}`,
-  );
-  const holdings = await api.list<VaultHolding>("v1/vault/holdings", "after", query);
-  const json = {
-    assetDecimalCount,
-    shareDecimalCount: now.shareDecimalCount,
-    symbol: now.symbol,
-    exitPriceWad: now.exitWad,
-    entryPriceWad: now.entryWad,
-    earnings,
-    cashAssets: now.cashAssets,
-    queuedShares: now.pendingShares,
-    holdings: holdings.map(({ symbol, exitAssets }) => ({ symbol, exitAssets })),
-    offers: holdings
-      .filter(({ offeredAssets }) => typeof offeredAssets === "string") // an older API has no such field
-      .map(({ symbol, entryAssets, offeredAssets }) => ({ symbol, claimAssets: entryAssets, offeredAssets })),
-    inflows: inflows.slice(0, SHOWN_INFLOW_COUNT),
-    allocators,
-    curators,
-  };
-  const cash = (assets: string | null) => money(assets, { symbol: assetSymbol, decimalCount: assetDecimalCount });
-  const officers = [
-    ...allocators.map((one) => ({ ...one, office: "allocator" })),
-    ...curators.map((one) => ({ ...one, office: "curator" })),
-  ];
-  const lines = [
-    `A share of the income vault (${now.symbol}) costs ${sharePrice(now.entryWad)}, and is bought back at ${sharePrice(now.exitWad)}.`,
-    `The vault has ${cash(now.cashAssets)} in cash; ${number(now.pendingShares, now.shareDecimalCount)} shares wait in its queue.`,
-    now.isSeniorOnly === true
-      ? "It can hold only senior tranches."
-      : "It may hold equity, whose value has no upper bound: others can deposit just before money arrives.",
-    ...section(
-      "Earnings",
-      ["days", "gain"],
-      earnings.map(({ dayCount, earned }) => [String(dayCount), rate(earned?.gainBps ?? null)]),
-    ),
-    ...section(
-      "Holdings",
-      ["tranche", "worth"],
-      json.holdings.map((one) => [one.symbol, cash(one.exitAssets)]),
-    ),
-    ...section(
-      "Claims for sale (invest buy-claim)",
-      ["tranche", "owed", "price now"],
-      json.offers.map((one) => [one.symbol, cash(one.claimAssets), cash(one.offeredAssets)]),
-    ),
-    ...section(
-      "Coming payments",
-      ["due", "amount"],
-      json.inflows.map((one) => [moment(one.dueAt), cash(one.assets)]),
-    ),
-    ...section(
-      "Who decides",
-      ["office", "account", "notice"],
-      officers.map(({ office, account, delaySec }) => [
-        office,
-        account,
-        delaySec === 0 ? "none" : exactSpan(delaySec, "en"),
-      ]),
-    ),
-  ];
-  return { json, lines };
 }
 
 async function portfolio(context: KeyContext, options: Options): Promise<VerbResult> {

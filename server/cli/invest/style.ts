@@ -27,7 +27,7 @@ export const INVEST: VerbStyle = {
   },
 };
 
-/** The decimals of the amounts in a result, which are in base units. A vault's shares have six more than its token. */
+/** The decimals of the amounts in a result, which are in base units. */
 export function decimalsOf({ decimalCount }: Unit) {
-  return { assets: decimalCount, shares: decimalCount, vaultShares: decimalCount + 6 };
+  return { assets: decimalCount, shares: decimalCount };
 }

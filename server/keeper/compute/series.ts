@@ -1,7 +1,7 @@
 import { ZeroAddress } from "ethers";
 
 import { CURE_SEC, FORGET_SEC } from "../../older/compute.ts";
-import { lacksPremiums } from "../../older/marks.ts";
+import { isOlder, lacksPremiums } from "../../older/marks.ts";
 import { min } from "../../protocol/bigints.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { seriesName, type Series } from "../../protocol/compute/book.ts";
@@ -29,6 +29,7 @@ export interface SeriesKeeper {
   findDueDay(series: Series, dustAssets: bigint, nowAt: bigint): Promise<MeteredCall | undefined>;
   /** Settles its days that have ended. Returns the first that has to wait. */
   settle(series: Series, dustAssets: bigint, turn: Turn): Promise<LotWait | undefined>;
+  /** Counts its forward sales again, on a deployment of 0.2.0. No other valuation reads that figure. */
   count(series: Series, turn: Turn): Promise<void>;
 }
 
@@ -46,6 +47,8 @@ export function seriesKeeper(
   patienceSec = 7n * DAY_SEC,
 ): SeriesKeeper {
   const { registry, leases } = contracts;
+  const olderMarket = contracts.released?.compute;
+  let isCounted: boolean | undefined;
   /** The day that waits for its last meter to be Final. Nothing can change that sooner. */
   const unfinal = new WeakMap<Series, { readonly dayAt: bigint; readonly cause: Cause & { untilAt: bigint } }>();
   const unbackedAt = new WeakMap<Series, bigint>();
@@ -59,11 +62,18 @@ export function seriesKeeper(
     else await act({ verb: "clear", subject }, () => send(market.clear(seriesId)));
   };
 
+  /** A series' status, and since when its backing is in doubt. Only a market before 0.4.0 knows doubts. */
+  const readStatus = async (seriesId: bigint) => {
+    const older = await olderMarket?.statusOf(seriesId);
+    const { isBacked, endAt, funds } = older ?? (await market.statusOf(seriesId));
+    return { isBacked, endAt, funds, doubtedAt: older?.doubtedAt ?? 0n };
+  };
+
   /** In an older market, starts the week in which a lot can be attested again. */
   const doubt = async ({ seriesId }: Series, doubtedAt: bigint, { nowAt, act, defer }: Turn) => {
     const subject = `series ${seriesName(seriesId)}`;
     if (nowAt < doubtedAt + FORGET_SEC) defer({ subject, cause: { kind: "NotBacked", untilAt: doubtedAt + CURE_SEC } });
-    else await act({ verb: "doubt", subject }, () => send(market.doubt(seriesId)));
+    else await act({ verb: "doubt", subject }, () => send(olderMarket!.doubt(seriesId)));
   };
 
   const isGone = async ({ terms: { lotId, country } }: Series) =>
@@ -110,7 +120,7 @@ export function seriesKeeper(
       const before = await market.statusOf(seriesId);
       const isReclaimed = before.endAt < terms.untilAt;
       if (before.isAuctionOpen && !isReclaimed && nowAt >= terms.forward.closesAt) await clear(series, turn);
-      const { isBacked, doubtedAt, endAt, funds } = await market.statusOf(seriesId);
+      const { isBacked, doubtedAt, endAt, funds } = await readStatus(seriesId);
       const hasHoursLeft = nextHourAt(nowAt) < endAt;
       if (!hasHoursLeft) return;
       const isUnbacked = !isBacked && funds.escrowAssets > 0n;
@@ -128,7 +138,7 @@ export function seriesKeeper(
       if (isUnbacked && (await lacksPremiums(market))) await doubt(series, doubtedAt, turn);
       // Clear the doubt. If it stayed, it would shorten the operator's week to cure a later swap.
       if (isBacked && nowAt < doubtedAt + FORGET_SEC)
-        await turn.act({ verb: "trust", subject }, () => send(market.doubt(seriesId)));
+        await turn.act({ verb: "trust", subject }, () => send(olderMarket!.doubt(seriesId)));
     },
 
     async reprice(series, { nowAt, act }) {
@@ -170,18 +180,18 @@ export function seriesKeeper(
     },
 
     async count(series, { nowAt, act }) {
+      if (olderMarket === undefined || !(isCounted ??= await isOlder("valuation", contracts.valuation))) return;
       const { seriesId } = series;
-      const { forwardGpuCount, firmHourAssets, settledUntilAt, endAt } = await market.statusOf(seriesId);
+      const { forwardGpuCount, firmHourAssets, settledUntilAt, endAt } = await olderMarket.statusOf(seriesId);
       if (forwardGpuCount === 0n || settledUntilAt >= endAt) return;
       if (nowAt < (countedAt.get(series) ?? -HOUR_SEC) + HOUR_SEC) return;
       countedAt.set(series, nowAt);
-      // Only a facility's investors read this figure, and only older valuations count it.
       if (!(await contracts.facilities.isFacility(await registry.lienHolder(series.terms.lotId)))) return;
-      const assets = await market.countForward.staticCall(seriesId);
+      const assets = await olderMarket.countForward.staticCall(seriesId);
       const changeAssets = assets > firmHourAssets ? assets - firmHourAssets : firmHourAssets - assets;
       if (changeAssets * COUNT_PARTS <= firmHourAssets) return;
       const subject = `forward sales of series ${seriesName(seriesId)}`;
-      await act({ verb: "count", subject }, () => send(market.countForward(seriesId)));
+      await act({ verb: "count", subject }, () => send(olderMarket.countForward(seriesId)));
     },
   };
 }

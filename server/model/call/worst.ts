@@ -49,7 +49,7 @@ export function endingLossBps({ priceAssets, lowest }: Worst, { backAssets }: En
 
 export type Endings = Pick<EquityOutcomes, "asOfAt" | "outcomes" | "payoffs">;
 
-/** The same from the API's answer. Undefined if it is not known, as with the API of an older version. */
+/** The same from the API's answer. Undefined if it is not known. */
 export function worstAt(answer: Endings | undefined, priceAssets: bigint): Worst | undefined {
   const base = answer?.outcomes.find(({ scenario }) => scenario === "Base");
   if (answer?.payoffs === undefined || base === undefined || priceAssets === 0n) return undefined;

@@ -5,7 +5,6 @@ import { join } from "node:path";
 
 import type { Program } from "../../../server/local.ts";
 import type { Summary } from "../../../server/schemas/api.ts";
-import type { VaultHolding } from "../../../server/schemas/exchange.ts";
 import type { Payment } from "../../../server/schemas/facilities.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { FACILITY_STATES } from "../../../server/protocol/deal.ts";
@@ -97,21 +96,15 @@ describe("the end of a facility", () => {
     });
   });
 
-  // One story, in order: no rent comes, the lots are sold at a loss, and the vault offers what it is still owed.
-  describe("invest buy-claim", () => {
+  // One story, in order: no rent comes, and the lots are sold at a loss.
+  describe("a facility whose lessees never pay", () => {
     const buyer = () => world.cast.investors[0]!;
-    const senior = () => place().classTokens[0]!;
     const coin = () => as(buyer()).classToken(world.deployment.addresses.asset);
     const state = async () => FACILITY_STATES[Number(await facility().state())];
     const keepAfter = async (dayCount: number) => {
       const at = (await headAt(world.provider)) + dayCount * DAY_SEC;
       await advanceTo(world.provider, at);
       await program.keep(BigInt(at));
-    };
-    const offered = async () => {
-      await program.follow();
-      const { items } = await getJson<Page<VaultHolding>>(program, "/v1/vault/holdings");
-      return items.find(({ classToken }) => classToken === senior())!.offeredAssets;
     };
 
     it("follows a default and auctions by the local program's keeper", async () => {
@@ -148,45 +141,6 @@ describe("the end of a facility", () => {
     it("is closed by the keeper a year later", async () => {
       await keepAfter(366);
       expect(await state()).to.equal("Closed");
-    });
-
-    it("refuses a class that is not offered", async () => {
-      expect(await offered()).to.equal(null);
-      expect(await run(buyer(), "invest buy-claim", 1)).to.include("does not offer");
-    });
-
-    it("finds the offer and its falling price in the API and in `invest vault`", async () => {
-      await send(as(world.cast.admin).vault.closeClass(senior()));
-      const firstAssets = BigInt((await offered())!);
-      await keepAfter(15);
-      expect(firstAssets).to.be.above(1_000n * USD);
-      expect(BigInt((await offered())!)).to.be.closeTo(firstAssets / 2n, USD);
-      const whole = (BigInt((await offered())!) / USD).toLocaleString("en");
-      const said = await run(buyer(), `invest vault --api ${program.apiUrl}`);
-      expect(said).to.match(new RegExp(`Claims for sale.*\n.*\n.*RB1A.*${whole}`));
-    });
-
-    it("refuses a price above the limit, and a buyer without a credential", async () => {
-      expect(await run(buyer(), "invest buy-claim --max-price 1", 1)).to.include("above the limit");
-      expect(await run(world.cast.transmitter, "invest buy-claim", 1)).to.include("valid credential");
-    });
-
-    it("does not pay for money that would reach the vault first", async () => {
-      await send(coin().transfer(place().address, 2_000n * USD));
-      expect(await run(buyer(), "invest buy-claim", 1)).to.include("has paid its holders");
-      await keepAfter(1);
-    });
-
-    it("buys all shares at the price, although dust waits in the facility", async () => {
-      await send(coin().transfer(place().address, USD / 10n - 1n));
-      const token = program.contracts.classToken(senior());
-      const held = () => Promise.all([coin().balanceOf(buyer().address), token.balanceOf(buyer().address)]);
-      const [priceAssets, [hadAssets, hadShares]] = [BigInt((await offered())!), await held()];
-      const soldShares = await token.balanceOf(world.deployment.addresses.vault);
-      expect(await run(buyer(), "invest buy-claim --class RB1A")).to.include("may be nothing");
-      const [assets, shares] = await held();
-      expect(hadAssets - assets).to.be.within(priceAssets - USD, priceAssets);
-      expect([shares - hadShares, await offered()]).to.deep.equal([soldShares, null]);
     });
   });
 });

@@ -80,24 +80,20 @@ describe("a key is stolen or lost, or a holder's standing changes", () => {
     expect(status, JSON.stringify(body)).to.equal(202);
   });
 
-  it("recover takes over a lost wallet's collateral and vault shares, only for its successor", async () => {
+  it("recover takes over a lost wallet's collateral, only for its successor", async () => {
     const { admin, investors, saver } = world.cast;
     const [lost, successor] = [investors[0]!, saver];
     const { classTokens, markets } = world.deployment.facilities[0]!;
-    const { vault, markets: lending, classToken } = as(admin);
-    const held = async (wallet: Wallet) => [
-      (await lending.position(markets[0]!.id, wallet)).collateralShares,
-      await vault.balanceOf(wallet),
-    ];
-    await send(as(saver).vault.transfer(lost, 1_000));
+    const { markets: lending, classToken } = as(admin);
+    const held = async (wallet: Wallet) => (await lending.position(markets[0]!.id, wallet)).collateralShares;
     await run(lost, "invest supply-collateral --shares 100");
     const [left, own] = [await held(lost), await held(successor)];
-    expect(left).not.to.include(0n);
+    expect(left).to.be.above(0n);
     const words = `invest recover --lost ${lost.address}`;
     expect(await run(successor, words, 1)).to.include("does not replace");
     await send(classToken(classTokens[0]!).recover(lost, successor));
     await run(successor, words);
-    expect(await held(successor)).to.deep.equal(own.map((shares, at) => shares + left[at]!));
+    expect(await held(successor)).to.equal(own + left);
     expect(await run(successor, words)).not.to.include("sent in");
   });
 

@@ -10,6 +10,7 @@ import { RAY, WAD } from "../../../server/protocol/units.ts";
 import {
   DAY,
   DEPLOYMENT,
+  OLDER_DEPLOYMENT,
   HOUR,
   LACKING,
   MARKET,
@@ -78,11 +79,12 @@ describe("the limits of a lending preview", () => {
       { ...lending, "senior.facility": at("facility"), "facility.asset": at("yen") },
       "Invest_OtherCurrency",
     );
-    check(
-      "refuses to lend against the shares of a vault in another currency",
-      { ...lending, deployment: { ...DEPLOYMENT, vaults: [{ address: at("senior"), asset: at("yen") }] } },
-      "Invest_OtherCurrency",
-    );
+    for (const verb of ["supply", "supplyCollateral", "borrow"] as const)
+      check(
+        `refuses ${verb} on an older deployment, for an account without a debt`,
+        { ...moving([verb, 5n]), ...loanOf("me", 0n), deployment: OLDER_DEPLOYMENT },
+        "Deployment_NoNewBusiness",
+      );
     check(
       "asks a lender for consent during a pause",
       { ...lending, "markets.isBorrowingPaused": true },

@@ -6,23 +6,17 @@ import { join } from "node:path";
 import { callsOf, type Action } from "../../../server/actions/action.ts";
 import { planFromTexts } from "../../../server/actions/fields.ts";
 import { bidForCollateral, flagLoan, unflagLoan } from "../../../server/actions/lending/liquidation.ts";
-import { marketNow, rateAfterWad } from "../../../server/actions/lending/marketNow.ts";
 import { MARKET_ACTIONS, movesPlan, type Move } from "../../../server/actions/lending/markets.ts";
 import { verdictOf } from "../../../server/actions/risks.ts";
 import { freeSeat, transfer } from "../../../server/actions/shares/shares.ts";
-import { deposit, redeem } from "../../../server/actions/vault/vault.ts";
 import { unitOf } from "../../../server/actions/stablecoin/wallet.ts";
-import { openHolder } from "../../../server/exit/steps.ts";
-import { leaveVault } from "../../../server/exit/vault.ts";
 import { startKeeper } from "../../../server/keeper/keeper.ts";
 import type { Program } from "../../../server/local.ts";
-import type { Vault } from "../../../server/schemas/exchange.ts";
 import type { Market, Position } from "../../../server/schemas/markets.ts";
 import { contractsAt, send, sendAppraisal } from "../../../server/protocol/contracts.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import { waitText } from "../../../server/protocol/waits.ts";
 import { decimalText, shownDebt } from "../../../server/wording/shownAmounts.ts";
-import { AdaptiveRate__factory } from "../../../types/factories/credit/AdaptiveRate__factory.ts";
 import { fund } from "../../../world/seed.ts";
 import {
   advanceTo,
@@ -39,7 +33,7 @@ const USD = 10n ** 6n;
 const PRICE_SCALE = 10n ** 36n;
 
 // One story, in order: an auditor withdraws its word for all lots, so that the senior class is worth far less on exit than
-// on entry. A loan and a redemption then go through their steps.
+// on entry. A loan then goes through its steps.
 
 describe("forced prices, as the actions, the keeper and the API have them", () => {
   let world: RunningWorld;
@@ -74,12 +68,12 @@ describe("forced prices, as the actions, the keeper and the API have them", () =
       () => "none",
       (error: unknown) => (error instanceof Refusal ? error.code : error),
     );
-  /** One turn of the keeper: its verbs in the markets and the vault, and what waits. */
+  /** One turn of the keeper: its verbs in the markets, and what waits. */
   async function keep() {
     const { keeper } = world.cast;
     const turn = startKeeper(as(keeper), world.deployment, { capital: keeper.address });
     const { actions, waiting } = await turn.run(BigInt(await nowAt()));
-    const verbs = actions.filter(({ subject }) => /in market|^request/.test(subject)).map(({ verb }) => verb);
+    const verbs = actions.filter(({ subject }) => subject.includes("in market")).map(({ verb }) => verb);
     return { verbs, waits: waiting.map(waitText).join("\n") };
   }
   const loan = () => ({ market: market().id, borrower: borrower.address });
@@ -109,7 +103,6 @@ describe("forced prices, as the actions, the keeper and the API have them", () =
     expect(await forSale()).to.deep.equal([]);
     expect(await refusalOf(flagLoan, bidder, loan())).to.equal("Market_Healthy");
     expect(await refusalOf(unflagLoan, bidder, loan())).to.equal("Market_NotFlagged");
-    expect((await get<Vault>("/v1/vault")).steps).to.include({ stepCount: 0, neededStepCount: 0, nextStepAt: null });
   });
 
   it("tells a borrower and a lender the rate that the market has afterwards", async () => {
@@ -161,44 +154,6 @@ describe("forced prices, as the actions, the keeper and the API have them", () =
       true,
     ]);
     expect(verdictOf(await plan())).to.deep.include({ asks: false, statements: [] });
-  });
-
-  it("includes how far an adaptive rate has moved since the market's last action", async () => {
-    const { deployment, provider, cast } = world;
-    const creation = await new AdaptiveRate__factory().getDeployTransaction(deployment.addresses.markets);
-    const irm = (await send(cast.admin.connect(provider).sendTransaction(creation))).contractAddress!;
-    const params = { ...market(), irm };
-    const { markets, classToken } = as(bidder);
-    await send(as(cast.admin).markets.enableIrm(irm));
-    await send(markets.createMarket(params));
-    await send(classToken(params.loanToken).approve(markets, USD));
-    await send(markets.supply(params, USD, 0n, bidder.address, "0x"));
-    const { id } = (await get<Page<Market>>("/v1/markets")).items.find((one) => one.params.irm === irm)!;
-    await advanceTo(provider, (await nowAt()) + 6 * HOUR_SEC);
-    await appraise();
-    const before = await marketNow(program, { id, params }, bidder.address);
-    const toldWad = await rateAfterWad(program, { id, params }, before, before.totals);
-    await send(markets.accrueInterest(params));
-    const { rateWad } = await marketNow(program, { id, params }, bidder.address);
-    expect(Number(toldWad) / Number(rateWad)).to.be.within(0.999, 1.001);
-  });
-
-  it("warns a depositor of a loss from one cent and one basis point on, and not of rounding", async () => {
-    const { deployment, provider } = world;
-    const contracts = contractsAt(deployment.addresses, provider);
-    const asset = await unitOf({ contracts }, deployment.addresses.asset);
-    const warningOf = async (assets: bigint, lossAssets: bigint) => {
-      const vault = new Proxy(contracts.vault, {
-        get: (real, name): unknown =>
-          name === "convertToAssets" ? () => Promise.resolve(assets - lossAssets) : Reflect.get(real, name),
-      });
-      const context = { deployment, provider, contracts: { ...contracts, vault }, account: bidder.address, asset };
-      const { warnings } = await planFromTexts(deposit, context, { amount: String(assets / USD) });
-      return warnings!.find(({ en }) => en.includes("right away"))?.en;
-    };
-    expect(await warningOf(1000n * USD, 100_000n)).to.include("you would get 0.10 tUSD less");
-    expect(await warningOf(1000n * USD, 99_999n)).to.equal(undefined);
-    expect(await warningOf(USD, 9_999n)).to.equal(undefined);
   });
 
   it("flags an unhealthy loan, takes a step each hour, and shows its asked price", async () => {
@@ -266,32 +221,6 @@ describe("forced prices, as the actions, the keeper and the API have them", () =
     expect(whole).to.include({ owedAfterAssets: 0n, movedAssets: whole["owedBeforeAssets"] });
     expect((await previewOf(decimalText(debt - 1n, 6, 6)))["owedAfterAssets"]).to.equal(0n);
     expect((await previewOf(decimalText(debt - USD / 50n, 6)))["owedAfterAssets"]).to.be.above(0n);
-  });
-
-  it("warns a redeemer, takes the vault's step, and tells the redeemer that it can cancel", async () => {
-    const { saver } = world.cast;
-    const { warnings } = await carryOut(redeem, saver, {});
-    expect(warnings!.at(-1)!.en).to.include("With a valid credential you can cancel");
-    await advanceTo(world.provider, (await nowAt()) + HOUR_SEC);
-    const [offers, notes]: [string[], string[]] = [[], []];
-    await leaveVault({
-      ...(await openHolder(world.deployment, world.provider, saver.address)),
-      offer: ({ text }, effects = []) => Promise.resolve(offers.push([text, ...effects].join("\n")) < 0),
-      note: (text) => notes.push(text),
-    });
-    expect(offers.at(-1)).to.include("one per cent less").and.include("cancel-redemption");
-
-    const { verbs, waits } = await keep();
-    expect(verbs).to.deep.equal(["step", "step"]); // the batch's, and the loan's
-    expect(waits).to.include("redeemers can cancel");
-    const { vault } = as(saver);
-    const { steppedAt } = await vault.batchSteps(1);
-    const shown = await get<Vault>("/v1/vault");
-    expect(shown.openRequestId).to.equal("2");
-    expect(shown.steps).to.include({ stepCount: 1, nextStepAt: String(steppedAt + 86_400n) });
-    expect(shown.steps!.neededStepCount).to.be.above(10);
-    await send(vault.cancelRedeemRequest(1, saver.address));
-    expect(await get<Vault>("/v1/vault")).to.include({ openRequestId: "1", fillableAt: null });
   });
 
   it("removes the flag of a loan that is healthy again", async () => {

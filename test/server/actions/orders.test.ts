@@ -1,11 +1,10 @@
 import { expect } from "chai";
-import { ZeroAddress } from "ethers";
 import type { ActionContext, LateStep } from "../../../server/actions/action.ts";
 import { amountsAt, orderPlan } from "../../../server/actions/trading/orders.ts";
 import { signedDigest } from "../../../server/protocol/order.ts";
 import type { SignedOrder } from "../../../server/schemas/exchange.ts";
 import { USD } from "../../contracts/facilityWorld.ts";
-import { ANY_FACTORY, CURRENT_LEASES, networkHelpers, stage } from "../../contracts/exchangeWorld.ts";
+import { ANY_FACTORY, networkHelpers, stage } from "../../contracts/exchangeWorld.ts";
 
 // Checks what an account signs for an order against the contracts. Requests to the API are only recorded.
 
@@ -27,10 +26,9 @@ describe("an order that is placed", () => {
       const context = {
         account: signer.address,
         provider: s.ethers.provider,
-        deployment: { addresses: { exchange, vault: ZeroAddress } },
+        deployment: { addresses: { exchange } },
         contracts: {
           exchange: s.exchange,
-          leases: CURRENT_LEASES,
           facilities: ANY_FACTORY,
           classToken: (at: string) => s.senior.attach(at),
           facility: () => s.facility,

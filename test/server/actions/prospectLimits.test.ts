@@ -2,12 +2,7 @@ import type { Plan } from "../../../server/actions/action.ts";
 import { figureText } from "../../../server/actions/figures.ts";
 import { lendingWarnings } from "../../../server/actions/lending/lendingRisks.ts";
 import { movesPlan, type Move } from "../../../server/actions/lending/markets.ts";
-import {
-  readDeposit,
-  readTranche,
-  readVaultProspects,
-  type HoldingProspect,
-} from "../../../server/actions/shares/prospects.ts";
+import { readDeposit, readTranche, type HoldingProspect } from "../../../server/actions/shares/prospects.ts";
 import { withReturns } from "../../../server/actions/shares/returns.ts";
 import { withYieldToWorst } from "../../../server/actions/shares/yieldToWorst.ts";
 import { stakeOf } from "../../../server/model/backing.ts";
@@ -54,8 +49,6 @@ const PORTAL: Record<string, object> = {
     totalBorrowShares: "500000000",
   },
   positions: { items: [{ borrowShares: "500000000", collateralShares: "1000" }] },
-  vault: { exitAssets: "2000" },
-  holdings: { items: [{ facility: "facility", classIndex: 0, shares: "1000", isUsable: true, exitAssets: "1000" }] },
 };
 
 /** A context with that portal. `portal` changes fields of its answers, and null makes one fail. */
@@ -282,50 +275,20 @@ describe("the yield and the loss that a preview names", () => {
       { portal },
       "500, 7000",
     );
-    const checkVault = checkOf((api) => readVaultProspects(api, undefined));
-    const holding = (shares: string) => ({
-      portal: { holdings: { items: [{ classIndex: 0, shares, exitAssets: "0" }] } },
-    });
-    checkVault("count a vault's cash too", {}, "500, 3000");
-    checkVault("are unknown if one of its tranches has no usable price", holding("1"), "null, null");
-    checkVault("leave out a tranche that it has sold", holding("0"), "0, 0");
-    checkOf(async (api) => {
-      const { investedYieldBps, downturnBps, tranches } = await readVaultProspects(api, undefined);
-      return [investedYieldBps, downturnBps, tranches[0]!.findDownturnLoss({ shares: 10n, assets: 9n })!.lostAssets];
-    })("give a vault's yield without its cash, and its loss in a downturn with it", {}, "1000, 4000, 8");
-    checkOf(async (api) => {
-      const asked: unknown[] = [];
-      const request = (_: string, path: string) => {
-        asked.push(path);
-        return api.request("GET", path);
-      };
-      const list = (_path: string, _key: string, query: { currency?: string }) => {
-        asked.push(query.currency);
-        return [];
-      };
-      await readVaultProspects({ request, list } as never, "JPY");
-      return asked;
-    })("are those of the vault in the holding's own currency", {}, "v1/vault?currency=JPY, JPY");
-    // A tenth of the senior shares is worth 70, and so is half of a vault that holds a fifth of them.
+    // A tenth of the senior shares is worth 70.
     const checkBelowPar = checkOf(async (api) => {
       const outcomes = await api.request<never>("GET", "outcomes");
       const [facility, of] = [PORTAL["facility"] as never, CLASSES[0] as never];
       const onFacility = stakeOf(facility, of, 100n)!.lostIn(resultsOf(facility, of, outcomes).Default!);
-      const prospects = [await readTranche(api, "facility", 0), await readVaultProspects(api, undefined)];
-      const losses = prospects.map(({ findLoss }) => findLoss({ shares: 100n, assets: 70n })!);
-      return [onFacility, ...losses.map((one) => `${one.lostAssets} of ${one.stakeAssets}`), prospects[1]!.lossBps];
+      const { findLoss, lossBps } = await readTranche(api, "facility", 0);
+      const loss = findLoss({ shares: 100n, assets: 70n })!;
+      return [onFacility, `${loss.lostAssets} of ${loss.stakeAssets}`, lossBps];
     });
-    const held = { facility: "facility", classIndex: 0, shares: "200", isUsable: true, exitAssets: "140" };
-    const belowPar = { vault: { exitAssets: "140" }, holdings: { items: [held] } };
-    checkBelowPar(
-      "have the facility's loss in money below par",
-      { portal: belowPar },
-      "60, 60 of 100, 60 of 100, 6000",
-    );
+    checkBelowPar("have the facility's loss in money below par", {}, "60, 60 of 100, 6000");
     checkBelowPar(
       "lose no more than the debt if future interest goes unpaid too",
-      { portal: { ...belowPar, outcomes: losing(1_100) } },
-      "100, 100 of 100, 100 of 100, 10000",
+      { portal: { outcomes: losing(1_100) } },
+      "100, 100 of 100, 10000",
     );
     const checkDeposit = checkOf((api) => readDeposit(api, MARKET.id));
     checkDeposit("are a deposit's part of the market's loss", {}, "400, 1530");

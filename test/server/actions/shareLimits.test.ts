@@ -12,6 +12,7 @@ import {
   DEPLOYMENT,
   LACKING,
   MARKET,
+  OLDER_DEPLOYMENT,
   argumentsOf,
   at,
   by,
@@ -52,7 +53,7 @@ describe("the limits of a preview for shares", () => {
       "facility.classAt": { terms: { couponBps: 1n, targetAssets: 1_000n }, raisedAssets: 0n },
       "facility.borrower": at("borrower"),
       "facility.listedCount": 1n,
-      "leases.leaseCount": 1n,
+      "facility.debtTerms": { floating: [] },
       class: SENIOR,
     };
     const check = casesOf(usual, async ({ context, answers }) => {
@@ -75,13 +76,7 @@ describe("the limits of a preview for shares", () => {
       { class: EQUITY, "facility.borrower": at("me") },
       "approve(facility 100), subscribe(1 100)",
     );
-    check("warns of older contracts", { "facility.principalAssets": LACKING }, `${SUBSCRIBED}, OlderContracts`);
-    check(
-      "warns of a facility without a workout",
-      { "facility.standstillUntilAt": LACKING },
-      `${SUBSCRIBED}, NoWorkout`,
-    );
-    check("warns of one without an owner", { "facility.borrower": ZeroAddress }, `${SUBSCRIBED}, NoOwner`);
+    check("warns of a facility without an owner", { "facility.borrower": ZeroAddress }, `${SUBSCRIBED}, NoOwner`);
     check("warns of one that lists nothing", { "facility.listedCount": 0n }, `${SUBSCRIBED}, NothingListed`);
     check(
       "asks for consent if planted leases cannot be ruled out",
@@ -138,10 +133,12 @@ describe("the limits of a preview for shares", () => {
     });
     const usual = {
       ...USUAL,
+      deployment: OLDER_DEPLOYMENT,
       ...tokenOf("vault", "V"),
+      "vault.balanceOf": 0n,
       ...position({}),
       "senior.successorOf": at("me"),
-      "vault.successorOf(address)": at("me"),
+      "vault.successorOf": at("me"),
       "markets.claimableIncome": 0n,
     };
     const KNOWN = {
@@ -158,15 +155,11 @@ describe("the limits of a preview for shares", () => {
     check("warns of its debt", position({ collateralShares: 1n, borrowShares: 1n }), "recover(lost), debt, asks");
     check("takes over income without collateral", { "markets.claimableIncome": 1n }, "recover(lost), income, asks");
     check("warns that a deposit stays", position({ supplyShares: 1n }), "lent");
-    check("takes over vault shares", { "vault.balanceOf(address)": 1n }, "recover(senior lost), asks");
-    check(
-      "takes over requests without shares",
-      { "vault.successorOf(address)": ZeroAddress },
-      "recover(senior lost), asks",
-    );
+    check("takes over vault shares", { "vault.balanceOf": 1n }, "recover(senior lost), asks");
+    check("takes over requests without shares", { "vault.successorOf": ZeroAddress }, "recover(senior lost), asks");
     check(
       "warns of shares that stay",
-      { "vault.balanceOf(address)": 1n, "vault.recover": refused("Vault_NotListed") },
+      { "vault.balanceOf": 1n, "vault.recover": refused("Vault_NotListed") },
       "behind",
     );
   });
@@ -198,11 +191,11 @@ describe("the limits of a preview for shares", () => {
 describe("the limits of a preview for a stablecoin", () => {
   const checkApproval = casesOf({}, async ({ context }) =>
     outlineOf({
-      steps: await approvalSteps(context, { token: at("asset"), symbol: "USD" }, 5n, at("vault"), { en: "", ja: "" }),
+      steps: await approvalSteps(context, { token: at("asset"), symbol: "USD" }, 5n, at("markets"), { en: "", ja: "" }),
     }),
   );
   checkApproval("needs no approval for what is allowed", { "asset.allowance": 5n }, "");
-  checkApproval("approves the amount if one unit lacks", { "asset.allowance": 4n }, "approve(vault 5)");
+  checkApproval("approves the amount if one unit lacks", { "asset.allowance": 4n }, "approve(markets 5)");
 
   casesOf(
     { "yen.symbol": `a\n${"b".repeat(39)}`, "yen.decimals": 0n },
@@ -236,8 +229,6 @@ describe("the limits of a preview for a stablecoin", () => {
     repayment: calling("markets", "repay", [MARKET.params, 1n, 0n, ME, "0x"]),
     loan: calling("markets", "borrow", [MARKET.params, 1n, 0n, ME, ME]),
     withdrawal: calling("markets", "withdraw", [MARKET.params, 1n, 0n, ME, ME]),
-    deposit: calling("vault", "depositAtLeast", [1n, ME, 1n]),
-    redemption: calling("vault", "redeem", [1n, ME, ME]),
     purchase: calling("exchange", "fill", [order(true), "0x", 1n, 1n, ME]),
     sale: calling("exchange", "fill", [order(false), "0x", 1n, 1n, ME]),
   };
@@ -247,7 +238,7 @@ describe("the limits of a preview for a stablecoin", () => {
     fee: /transfer fee/,
     refused: /refuses this payment/,
   };
-  const check = casesOf({ ...USUAL, "vault.asset": at("asset"), passed: [] }, async ({ context, answers }) =>
+  const check = casesOf({ ...USUAL, passed: [] }, async ({ context, answers }) =>
     outlineOf(
       { warnings: await checkTokens(context, ME, answers["calls"] as never, answers["passed"] as never) },
       KNOWN,
@@ -264,8 +255,6 @@ describe("the limits of a preview for a stablecoin", () => {
     supply: "markets",
     loan: "me",
     withdrawal: "me",
-    deposit: "vault",
-    redemption: "me",
     purchase: "maker",
     sale: "me",
   };

@@ -2,8 +2,8 @@ import { expect } from "chai";
 import type { Interface } from "ethers";
 
 import { directTransfersOf, possibleTransfersOf } from "../../../server/actions/stablecoin/tokenTransfers.ts";
-import { INTERFACES } from "../../../server/protocol/contracts.ts";
-import { argumentsOf, at, casesOf } from "../../worlds/scripted.ts";
+import { interfacesOf, type ContractName } from "../../../server/protocol/contracts.ts";
+import { DEPLOYMENT, OLDER_DEPLOYMENT, argumentsOf, at, casesOf } from "../../worlds/scripted.ts";
 
 // Each transfer reads [sender spender recipient]. An address among the arguments has the name of its parameter.
 
@@ -30,9 +30,7 @@ const DIRECT: Table = {
     "withdraw borrow claimIncome": "[markets - receiver]",
   },
   vault: {
-    "deposit depositAtLeast mint": takes("vault"),
-    buyClaim: isOwed("vault"),
-    "redeem withdraw": "[vault - receiver]",
+    redeem: "[vault - receiver]",
   },
   bonds: {
     "post giveCover giveCoverTo": isOwed("bonds"),
@@ -58,9 +56,6 @@ const INDIRECT: Table = {
   vault: {
     claimIncome: "[facility - vault]",
     refund: "[facility - vault]",
-    subscribe: "[vault facility facility]",
-    buyClaim: `${isOwed("vault")}, [leases - facility]`,
-    "buy sell": "[maker exchange vault]",
   },
 };
 
@@ -73,8 +68,9 @@ describe("the accounts that a stablecoin's issuer can stop in a call", () => {
     "leases.lease": { terms: { asset: at("yen") } },
     "compute.listingOf": { seller: at("seller") },
   };
+  const deploymentOf = (contract: string) => (contract === "vault" ? OLDER_DEPLOYMENT : DEPLOYMENT);
   const callOf = (contract: string, name: string, given = {}) => {
-    const code = INTERFACES[contract as keyof typeof INTERFACES] as Interface;
+    const code = interfacesOf(deploymentOf(contract).addresses)[contract as ContractName] as Interface;
     const fragment = code.fragments.find((one) => one.type === "function" && one.format().startsWith(`${name}(`))!;
     return { to: at(contract), data: code.encodeFunctionData(fragment.format(), argumentsOf(fragment.inputs, given)) };
   };
@@ -94,7 +90,7 @@ describe("the accounts that a stablecoin's issuer can stop in a call", () => {
               recipient,
               ...(kind.isOwed ? ["owed"] : kind.isOptional ? ["optional"] : []),
             ]);
-          })(`are known ${when} ${contract}.${name}`, {}, expected);
+          })(`are known ${when} ${contract}.${name}`, { deployment: deploymentOf(contract) }, expected);
 
   casesOf(usual, async ({ context }) => {
     const calls = [

@@ -9,7 +9,18 @@ import { chooseFills, type Wish } from "../../../server/actions/trading/skippedO
 import { planOf } from "../../../server/model/book.ts";
 import { RAY, WAD } from "../../../server/protocol/units.ts";
 import { ORDER_STATUSES } from "../../../server/schemas/exchange.ts";
-import { DAY, LACKING, NOW, at, by, casesOf, outlineOf, stateOf, type Answers } from "../../worlds/scripted.ts";
+import {
+  DAY,
+  LACKING,
+  NOW,
+  OLDER_DEPLOYMENT,
+  at,
+  by,
+  casesOf,
+  outlineOf,
+  stateOf,
+  type Answers,
+} from "../../worlds/scripted.ts";
 
 const ASK = {
   maker: at("maker"),
@@ -71,7 +82,7 @@ const USUAL = {
   "gate.minCategory": 0n,
 };
 const apiOf = (records: object[]) => ({
-  api: { list: () => Promise.resolve(records), request: () => Promise.resolve({ formerLeases: [] }) },
+  api: { list: () => Promise.resolve(records), request: () => Promise.resolve({}) },
 });
 
 describe("the limits of a trade's preview", () => {
@@ -84,6 +95,7 @@ describe("the limits of a trade's preview", () => {
       closed: /has closed/,
       unchecked: /was not checked/,
       stale: /rate is outdated/,
+      older: /of an older deployment/,
     };
     const trading =
       (isBuying: boolean) =>
@@ -129,7 +141,7 @@ describe("the limits of a trade's preview", () => {
       "a payment in other shares": { asset: at("equity") },
       "money that is named as the shares": { shareToken: at("asset"), "asset.facility": LACKING },
       "a class of a facility that the factory does not know": { "facilities.isFacility": false },
-      "a token that names itself as its facility, like a vault": { "senior.facility": at("senior") },
+      "a token that names itself as its facility": { "senior.facility": at("senior") },
       "a token that only names the facility": { "facility.classToken": at("equity") },
     }))
       check(`stops, because it cannot check ${what}`, { ...changes, ...buying(10_000n) }, "far price");
@@ -175,27 +187,10 @@ describe("the limits of a trade's preview", () => {
       const judge = (asset: string) => priceCheck(older, { ...ASK, ...buying(10_000n), asset: at(asset) });
       return [outlineOf(await judge("asset")), outlineOf(await judge("yen"))];
     })("compares only the tranche's own money on a deployment without currencies", {}, "[], [far price]");
-    const vault = {
-      shareToken: at("vault"),
-      "vault.convertToAssets": (shares: bigint) => (shares * 9n) / 10n ** 7n,
-      "vault.previewMint": (shares: bigint) => shares / 10n ** 6n,
-      "vault.entryAssets": 10_000n,
-    };
-    check("lets a buyer pay 10 % above a vault's entry price", { ...vault, ...buying(11_000n) }, "");
-    check("stops one above that", { ...vault, ...buying(11_001n) }, "far price");
-    check("stops a seller far below its exit price", { ...vault, ...selling(8_099n) }, "far price");
-    const lacking = { ...vault, "vault.shortAssets": 1_000n };
-    check("judges a buyer by what covers a short vault", { ...lacking, ...buying(9_901n) }, "far price");
-    check("says nothing of a vault that lacks 1 %", { ...vault, "vault.shortAssets": 100n, ...buying(10_000n) }, "");
-    check(
-      "tells a buyer of a vault that lacks more",
-      { ...vault, "vault.shortAssets": 101n, ...buying(10_000n) },
-      "short",
-    );
+    const older = { deployment: OLDER_DEPLOYMENT };
+    check("warns a buyer on an older deployment", { ...older, ...buying(10_000n) }, "older");
+    check("does not warn a seller there", { ...older, ...selling(10_000n) }, "");
     check("takes par for a class without shares", { "senior.totalSupply": 0n, ...buying(10_000n) }, "unappraised");
-    const planted = { "leases.wasAssignedTo": LACKING };
-    check("asks a buyer if planted leases cannot be ruled out", { ...planted, ...buying(10_000n) }, "asks");
-    check("does not ask a seller", { ...planted, ...selling(10_000n) }, "");
   });
 
   describe("for the class", () => {

@@ -342,37 +342,16 @@ describe("a deal in trouble", () => {
 
   it("refuses each verb on contracts that lack it", async () => {
     // Such a contract reverts without a reason, as today's does for any function that it lacks.
-    const lacked = ["standstillUntilAt()", "suspendedUntilAt()"].map((view) => id(view).slice(0, 10));
+    const lacked = id("standstillUntilAt()").slice(0, 10);
     const wallet = s.cast.admin.connect(s.provider);
-    wallet.call = (call) =>
-      s.provider.call(lacked.includes(call.data!.slice(0, 10)) ? { ...call, data: "0x00000000" } : call);
+    wallet.call = (call) => s.provider.call(call.data!.startsWith(lacked) ? { ...call, data: "0x00000000" } : call);
     const holder = await openHolder(s.deployment, s.provider, wallet.address);
-    const context = { ...holder, contracts: contractsAt(s.deployment.addresses, wallet) };
+    const context = { ...holder, contracts: contractsAt({ ...s.deployment.addresses, vault: ZeroAddress }, wallet) };
     const actions = CATALOGUE.filter(({ group }) => group === "workout");
-    expect(actions).to.have.lengthOf(4);
+    expect(actions).to.have.lengthOf(3);
     for (const action of actions)
       expect(await answerOrRefusal(action.plan(context, { lot: 1n, days: 1n }))).to.include({
         code: "Workout_OlderContracts",
       });
-  });
-
-  it("tells a redeemer and the keeper's log of the vault's two holds", async () => {
-    const { admin } = s.cast;
-    await create("purchase");
-    await run(s.alice, "invest deposit --amount 1000");
-    const { vault } = s.as(admin);
-    await send(vault.list(address, 0, 1_000n * USD));
-    await send(s.contracts.valuation.appraise(address, []));
-    await send(vault.subscribe(await facility().classToken(0), 500n * USD));
-    expect(await run(s.alice, "invest redeem --shares 100"))
-      .to.include("holds RB2A at par")
-      .and.include("not known yet");
-    const turn = keeper({ capital: s.cast.keeper.address });
-    expect((await turn(hour(52))).waits).to.include("has ended its draws");
-    expect(await run(s.alice, "workout suspend", 1)).to.include("cannot act as the guardian");
-    await run(admin, "workout suspend");
-    expect(await run(admin, "workout suspend", 1)).to.include("open for three days");
-    expect((await turn()).waits).to.include("suspended redemptions until 2026-01-06");
-    expect(await run(s.alice, "invest redeem --dry-run")).to.include("suspended redemptions until 2026-01-06");
   });
 });

@@ -18,28 +18,17 @@ import { runShell } from "../../worlds/commands.ts";
 const LAST = FIRST_EPOCH + 743n;
 const FEBRUARY_AT = Date.UTC(2026, 1, 1) / 1000;
 const DAY_SEC = 86_400;
-const HOUR_SEC = 3600;
 
-/** Commands in the forms that were released, each block with what happens before it. */
+/** Commands, each block with what happens before it. */
 const BLOCKS = [
   {
     before: "",
     commands: [
       "positions",
-      "deposit --amount 1000 --dry-run",
-      "deposit --amount 1000",
-      "redeem --shares 100",
-      "cancel-redemption",
-      "redeem --shares 400",
-    ],
-  },
-  {
-    before: "keeper",
-    commands: [
-      "take",
-      "order --class 0 --side sell --shares 100 --price 99.50 --accrued 5 --days 7 --out order.json",
+      "order --class 0 --side sell --shares 100 --total-price 99.50 --accrued 5 --days 7 --out order.json",
       "fill --order order.json --shares 60",
       "cancel --order order.json",
+      "transfer --class 0 --to $OTHER --shares 10 --dry-run",
       "transfer --class 0 --to $OTHER --shares 10",
       "supply-collateral --shares 100",
       "borrow --amount 40",
@@ -62,16 +51,12 @@ const MOVED =
   "healthAfterWad healthBeforeWad market maxDebtAfterAssets movedAssets movedShares owedAfterAssets owedBeforeAssets utilizationAfterWad verb";
 /** The fields that programs can rely on: those of the result, and those of its preview. */
 const FIELDS: Readonly<Record<string, readonly [string, string?]>> = {
-  positions: ["account cashAssets classes decimals markets vault"],
-  "deposit --dry-run": ["decimals dryRun preview transactionCount", "exitAssets gotVaultShares paidAssets"],
-  deposit: [SENT, "exitAssets gotVaultShares paidAssets"],
-  redeem: [SENT, "askedVaultShares exitAssets leftVaultShares paidInFullAt"],
-  "cancel-redemption": [SENT, "gotVaultShares"],
-  take: [SENT, "filledVaultShares gotAssets"],
+  positions: ["account cashAssets classes decimals markets"],
   order: [`${SENT} file isForBook orderHash`, "assets expiresAt maxAccruedAssets pricePerShareWad shares side token"],
   fill: [SENT, "accruedAssets paidAssets priceAssets pricePerShareWad shares token you"],
   cancel: [SENT, "cancelledShares token"],
   "cancel --all": [SENT, "cancelled"],
+  "transfer --dry-run": ["decimals dryRun preview transactionCount", "givenShares leftShares to token"],
   transfer: [SENT, "givenShares leftShares to token"],
   claim: [SENT, "gotAssets token"],
   "repay-from-income": [SENT, "owedAfterAssets repaidAssets"],
@@ -101,7 +86,7 @@ describe("rackbond invest", function () {
     writeFileSync(join(stage.folder, "deployment.json"), JSON.stringify(deployment));
     const { provider } = stage;
     for (const wallet of [investor, other])
-      await fund({ provider, addresses: deployment.addresses }, wallet, deployment.addresses.vault, 2_000n * 10n ** 6n);
+      await fund({ provider, addresses: deployment.addresses }, wallet, wallet.address, 2_000n * 10n ** 6n);
     settings = {
       RACKBOND_DEPLOYMENT: "deployment.json",
       RACKBOND_RPC_URL: stage.chain.url,
@@ -133,17 +118,12 @@ describe("rackbond invest", function () {
     const [before, otherBefore] = [await sharesOf(investor), await sharesOf(other)];
     let isClaimed = false;
     for (const block of BLOCKS) {
-      if (block.before === "keeper") {
-        await stage.advanceTo((await stage.provider.getBlock("latest"))!.timestamp + HOUR_SEC);
-        const would = await done("npm run rackbond -- keeper --dry-run", keeper);
-        expect(would.map(({ verb }) => verb)).to.include("fulfil");
-        expect((await done("npm run rackbond -- keeper --once", keeper)).map(({ verb }) => verb)).to.include("fulfil");
-      } else if (block.before === "payment") {
+      if (block.before === "payment") {
         await stage.advanceTo(FIRST_PAYMENT_AT);
         const kept = async () => (await done("npm run rackbond -- keeper --once", keeper)).map(({ verb }) => verb);
         expect(await kept()).to.include.members(["record", "settle"]);
         await actorsOf(stage.world, stage.fleet, stage.provider).payRent();
-        expect(await kept()).to.include.members(["collect", "distribute", "appraise", "claim"]);
+        expect(await kept()).to.include.members(["collect", "distribute", "appraise"]);
         isClaimed = true;
       }
       for (const command of block.commands) {
@@ -176,7 +156,7 @@ describe("rackbond invest", function () {
     const many = await run("npm run rackbond -- invest transfer --class 0 --to $OTHER --shares 99999999999");
     expect([many.code, many.said.includes("Invest_MayNotTransfer")]).to.deep.equal([1, true]);
     expect((await run("npm run rackbond -- invest transfer --class 7 --to nobody --shares 1")).code).to.equal(1);
-    expect((await run("npm run rackbond -- invest deposit")).code).to.equal(2);
+    expect((await run("npm run rackbond -- invest supply")).code).to.equal(2);
     expect(await stage.provider.getTransactionCount(investor.address)).to.equal(nonce);
   });
 
@@ -201,7 +181,7 @@ describe("rackbond invest", function () {
     const order = "npm run rackbond -- invest order --side sell --shares 100 --dry-run";
     const [result] = await done(`${order} --price-per-share 0.995 --with-accrued`);
     expect(result!["preview"]).to.include({ assets: "99500000", maxAccruedAssets: "1990000" });
-    for (const flags of ["", "--price 1 --price-per-share 1", "--total-price 1 --out no/folder.json"])
+    for (const flags of ["", "--total-price 1 --price-per-share 1", "--total-price 1 --out no/folder.json"])
       expect((await run(`${order} ${flags}`)).code, flags).to.equal(2);
   });
 
@@ -242,7 +222,7 @@ describe("rackbond invest", function () {
       ["sell", undefined],
     ] as const) {
       const [result] = await done(
-        `npm run rackbond -- invest order --class 0 --side ${side} --shares 10 --price 9 --out ${side}.json`,
+        `npm run rackbond -- invest order --class 0 --side ${side} --shares 10 --total-price 9 --out ${side}.json`,
       );
       const { order, signature } = JSON.parse(readFileSync(join(folder, `${side}.json`), "utf8")) as {
         order: Order;

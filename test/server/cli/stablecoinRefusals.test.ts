@@ -177,7 +177,7 @@ describe("Finding: a stablecoin's refusal was unexplained, and came after the ap
     expect(await done(holder, "invest claim --class 0")).to.include("arrives less the fee");
   });
 
-  it("checks the calls that this world cannot make: a subscription, the vault, a payoff, a bid, hours and power", async () => {
+  it("checks the calls that this world cannot make: a subscription, a payoff, a bid, hours and power", async () => {
     await use("Circle");
     await send(token.setBlocklisted(buyer, true));
     const contracts = as(buyer);
@@ -188,8 +188,6 @@ describe("Finding: a stablecoin's refusal was unexplained, and came after the ap
       contracts.facility(facility).subscribe.populateTransaction(0, 1),
       contracts.facility(facility).payOff.populateTransaction(1),
       contracts.facility(facility).buySeen.populateTransaction(1, 1, false, ZeroHash),
-      contracts.vault.depositAtLeast.populateTransaction(1, buyer, 1),
-      contracts.vault.redeem.populateTransaction(1, buyer, buyer),
       contracts.markets.borrow.populateTransaction(market, 1, 0, buyer, buyer),
       contracts.markets.repay.populateTransaction(market, 1, 0, buyer, "0x"),
       contracts.markets.bid.populateTransaction(market, holder, 1, 0, 1, 1),

@@ -15,12 +15,11 @@ import { makePicky } from "../picky.ts";
 import { FIRST_EPOCH, FIRST_PAYMENT_AT, readingOf, startStage, wire, type Stage } from "../../worlds/withOracles.ts";
 
 const HOUR_SEC = 3600;
-const OPEN_SEC = HOUR_SEC;
 const DAY_SEC = 86_400;
 const LAST = FIRST_EPOCH + 743n;
 const FEBRUARY_AT = Date.UTC(2026, 1, 1) / 1000;
 
-describe("keeper of the vault and the markets", function () {
+describe("keeper of the markets", function () {
   let stage: Stage;
   let world: Stage["world"];
   let provider: Stage["provider"];
@@ -56,50 +55,7 @@ describe("keeper of the vault and the markets", function () {
   };
   const place = () => world.deployment.facilities[0]!;
 
-  it("pays the vault's redeemers once the batch is closed, and only once", async () => {
-    const { saver } = world.cast;
-    const { vault } = as(saver);
-    const shares = (await vault.balanceOf(saver.address)) / 20n;
-    await send(vault.requestRedeem(shares, saver.address, saver.address));
-    const appraised = `appraise ${place().address}`;
-    expect(await run(keeperOf(true))).to.deep.equal([appraised]);
-    expect(await vault.maxRedeem(saver.address)).to.equal(0n);
-    const keeper = keeperOf();
-    // A batch of requests stays open for a while, so that nobody gains by being first.
-    expect(await run(keeper)).to.deep.equal([appraised]);
-    expect(waits).to.have.length(1);
-    expect(waits[0]).to.match(
-      /^requests of the vault: new requests can join this batch until 2026-02-01 01:0\d UTC; it is paid after that$/,
-    );
-    await stage.advanceTo((await nowAt()) + OPEN_SEC);
-    expect(await run(keeper)).to.deep.equal(["fulfil request 1"]);
-    expect(waits).to.deep.equal([]);
-    expect(await vault.maxRedeem(saver.address)).to.equal(shares);
-    expect(await run(keeper)).to.deep.equal([]);
-  });
-
-  it("pays all batches that wait in one turn, as soon as a deposit brings the cash", async () => {
-    const { saver } = world.cast;
-    const { vault } = as(saver);
-    const { addresses } = world.deployment;
-    const shares = (await vault.balanceOf(saver.address)) / 5n; // twice the cash
-    const keeper = keeperOf();
-    const fills = async () => (await run(keeper)).filter((action) => action.startsWith("fulfil"));
-    for (const expected of [["fulfil request 1"], []]) {
-      await send(vault.requestRedeem(shares, saver.address, saver.address));
-      await stage.advanceTo((await nowAt()) + OPEN_SEC);
-      expect(await fills()).to.deep.equal(expected);
-    }
-    const assets = await vault.totalAssets();
-    await fund({ provider, addresses }, saver, addresses.vault, assets);
-    await send(vault.deposit(assets, saver.address));
-    expect(await fills()).to.deep.equal(["fulfil request 1", "fulfil request 2"]);
-    expect(await vault.pendingShares()).to.equal(0n);
-  });
-
-  it("claims what a payment date gave the vault, and values the lots anew after it", async () => {
-    const { addresses } = world.deployment;
-    const [senior] = place().classTokens as [string];
+  it("values the lots anew after a payment date", async () => {
     await stage.advanceTo(FIRST_PAYMENT_AT);
     // What would be settled brings rent that is not there yet: the payment date waits for it.
     expect((await run(keeperOf(true))).map((action) => action.split(" ")[0])).to.deep.equal([
@@ -118,12 +74,7 @@ describe("keeper of the vault and the markets", function () {
       "distribute",
       "appraise",
     ]);
-    expect((await run()).slice(-3)).to.deep.equal([
-      `distribute ${place().address}`,
-      `appraise ${place().address}`,
-      `claim ${senior} for the vault`,
-    ]);
-    expect(await stage.contracts.classToken(senior).claimableAssets(addresses.vault)).to.equal(0n);
+    expect((await run()).slice(-2)).to.deep.equal([`distribute ${place().address}`, `appraise ${place().address}`]);
   });
 
   it("flags a position that owes too much, and liquidates as far as its own money goes", async () => {

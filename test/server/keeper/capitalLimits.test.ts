@@ -1,10 +1,9 @@
 import { id, MaxUint256, ZeroHash } from "ethers";
 
-import { keepVault, marketKeeper } from "../../../server/keeper/capital.ts";
+import { marketKeeper } from "../../../server/keeper/capital.ts";
 import { frozenPayee } from "../../../server/keeper/tokens.ts";
 import { PRICE_SCALE } from "../../../server/model/market.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
-import { vaultsOf } from "../../../server/protocol/currencies.ts";
 import { emptyMeter, packMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { hashFiling, meterWordsOf } from "../../../server/protocol/telemetry/report.ts";
 import { DEPLOYMENT, LACKING, MARKET, NOW, at, by, casesOf, refused, since } from "../../worlds/scripted.ts";
@@ -114,33 +113,6 @@ describe("the limits of the keeper's own money", () => {
       { "markets.flag": refused("Market_NoPrice") },
       "waits: Market_NoPrice",
     );
-  });
-
-  describe("for the vault", () => {
-    const usual = {
-      "senior.claimableAssets": 0n,
-      "equity.claimableAssets": 0n,
-      "vault.fulfil": refused("Vault_NothingPending"),
-      "vault.pendingShares": 0n,
-    };
-    const check = casesOf(usual, ({ contracts, turn }) =>
-      keepVault(contracts, DEPLOYMENT, vaultsOf(DEPLOYMENT)[0]!, turn),
-    );
-    check("sends nothing and says nothing without income or a queue", {}, "");
-    check("claims the income of each class", { "equity.claimableAssets": 1n }, "claimIncome(equity)");
-    check("names a refused claim", { "senior.claimableAssets": 1n, "vault.claimIncome": refused("No") }, "waits: No");
-    const filling = (shares: bigint) => ({ "vault.fulfil": { requestId: 1n, shares }, isDryRun: true });
-    check("pays a batch once in a turn", filling(1n), "would fulfil");
-    check("takes a step for a batch that it cannot pay", filling(0n), "would step");
-    for (const kind of ["Suspended", "NotDrawn", "ExitTooLow", "BatchOpen"]) {
-      const refusal = refused(`Vault_${kind}`, { untilAt: 1n, nextStepAt: 1n, fillableAt: 1n });
-      check(
-        `says that a queue waits for ${kind}`,
-        { "vault.pendingShares": 1n, "vault.fulfil": refusal },
-        `waits: ${kind}`,
-      );
-    }
-    check("names any other cause", { "vault.pendingShares": 1n, "vault.fulfil": refused("No") }, "waits: No");
   });
 
   describe("for a refund", () => {

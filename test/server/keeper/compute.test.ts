@@ -53,12 +53,6 @@ describe("the keeper in the compute market", function () {
     expect((await s.keeper({ isDryRun: true })(hour(-24))).did).to.deep.equal([`clear auction of series ${name}`]);
     expect((await turn()).did).to.deep.equal([`clear auction of series ${name}`]);
     expect(await s.contracts.compute!.balanceOf(s.bob, seriesId)).to.equal(3n * 48n);
-
-    await s.fix(-2, 2n * USD);
-    const rating = { asOfAt: hour(-24), maxAgeSec: 30 * 86_400, lesseeBucket: 1 };
-    await send(s.as(s.cast.admin).valuation.rate(s.bob.address, rating));
-    expect((await turn(hour(-22))).did).to.deep.equal([`count forward sales of series ${name}`]);
-    expect((await s.contracts.compute!.statusOf(seriesId)).firmHourAssets).to.equal(2n * USD); // 3 GPUs, 1 of 3 buyers
     expect((await turn(hour(-20))).did).to.deep.equal([]);
   });
 

@@ -9,7 +9,19 @@ import type { Series } from "../../../server/protocol/compute/book.ts";
 import { rightIdOf } from "../../../server/protocol/compute/rights.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import { WAD } from "../../../server/protocol/units.ts";
-import { DAY, DEPLOYMENT, HOUR, LACKING, NOW, argumentsOf, at, by, casesOf, refused } from "../../worlds/scripted.ts";
+import {
+  DAY,
+  DEPLOYMENT,
+  HOUR,
+  LACKING,
+  NOW,
+  OLDER_DEPLOYMENT,
+  argumentsOf,
+  at,
+  by,
+  casesOf,
+  refused,
+} from "../../worlds/scripted.ts";
 
 // A series of ten days from NOW, of which 100 units are sold.
 
@@ -99,8 +111,11 @@ describe("the limits of the keeper in the compute market", () => {
     check("does not in its last hour", { ...sold, after: [10n * DAY - HOUR] }, "");
     check("does not if the market refuses", { ...sold, "compute.declareVoid": refused("No") }, "");
 
-    const doubted = (sec: bigint, isBacked = false) => status({ isBacked, doubtedAt: NOW - sec });
-    const older = { "compute.fallAssets": LACKING, "compute.declareVoid": refused("No") };
+    const doubted = (sec: bigint, isBacked = false) => ({
+      deployment: OLDER_DEPLOYMENT,
+      ...status({ isBacked, doubtedAt: NOW - sec }),
+    });
+    const older = { deployment: OLDER_DEPLOYMENT, "compute.fallAssets": LACKING, "compute.declareVoid": refused("No") };
     check("doubts an unbacked series of an older market", { ...older, ...unbacked }, "doubt(0)");
     check("waits while that doubt lasts", { ...older, ...doubted(9n * DAY - 1n) }, "waits: NotBacked");
     check("doubts again once it has expired", { ...older, ...doubted(9n * DAY) }, "doubt(0)");
@@ -145,7 +160,12 @@ describe("the limits of the keeper in the compute market", () => {
   });
 
   describe("for its forward sales", () => {
-    const usual = { "facilities.isFacility": true, "compute.countForward": 0n };
+    const usual = {
+      deployment: OLDER_DEPLOYMENT,
+      "valuation.workingShareBps": LACKING,
+      "facilities.isFacility": true,
+      "compute.countForward": 0n,
+    };
     const check = inTurns(usual, (keeper, series, turn) => keeper.count(series, turn));
     const COUNT = "countForward(0)";
     for (const [assets, sent] of [
@@ -159,6 +179,8 @@ describe("the limits of the keeper in the compute market", () => {
         { "compute.countForward": assets },
         sent,
       );
+    check("counts none under a valuation that does not read them", { "valuation.workingShareBps": 1n }, "");
+    check("counts none on a new deployment", { deployment: DEPLOYMENT }, "");
     check("counts once an hour", { after: [0n, HOUR - 1n, HOUR] }, `${COUNT}, ${COUNT}`);
     check("counts none that no facility holds", { "facilities.isFacility": false }, "");
     check("counts none that are settled", status({ settledUntilAt: END_AT }), "");

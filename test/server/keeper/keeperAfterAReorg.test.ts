@@ -169,7 +169,7 @@ describe("Finding: the keeper remembers what a re-org has changed", () => {
       valuation: { getAddress: () => answer(ZeroAddress), runner: { call: () => answer("0x01") } },
       telemetry: { firstEpoch: (lotId: bigint) => answer(BigInt(looked.push(lotId) * 0)) },
     };
-    const keep = valueKeeper(contracts as never, {} as never, []);
+    const keep = valueKeeper(contracts as never, {} as never);
     // The stand-ins cannot be appraised, which ends each turn after the listed lots.
     const turn: Turn = { ...turnAt(1n), isolate: (_, work) => work().catch((error: unknown) => error) };
     await keep(FACILITY, turn);

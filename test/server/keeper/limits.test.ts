@@ -12,7 +12,6 @@ import { powerKeeper } from "../../../server/keeper/power.ts";
 import { isUnaffordable, openRetries } from "../../../server/keeper/retries.ts";
 import { valueKeeper } from "../../../server/keeper/values.ts";
 import { INTERFACES, answerOrRefusal } from "../../../server/protocol/contracts.ts";
-import { vaultsOf } from "../../../server/protocol/currencies.ts";
 import { emptyMeter, packMeter } from "../../../server/protocol/telemetry/meter.ts";
 import {
   DAY,
@@ -219,7 +218,7 @@ describe("the limits of the keeper's duties", () => {
       "leases.leaseOf": 0n,
     };
     const check = casesOf(usual, (chain) => {
-      const keep = valueKeeper(chain.contracts, {} as never, vaultsOf(DEPLOYMENT));
+      const keep = valueKeeper(chain.contracts, {} as never);
       return takeTurns(chain, (turn) => keep(at("facility"), turn));
     });
     const APPRAISED = "appraise(facility [1])";
@@ -276,7 +275,7 @@ describe("the limits of the keeper's duties", () => {
     };
     const check = casesOf(usual, (chain) => {
       const recorder = { newestDayAt: () => Promise.resolve(NOW), recordAll: () => undefined } as never;
-      const keep = valueKeeper(chain.contracts, recorder, vaultsOf(DEPLOYMENT));
+      const keep = valueKeeper(chain.contracts, recorder);
       return takeTurns(chain, (turn) => keep(at("facility"), turn));
     });
     const APPRAISED = "appraise(facility [1])";
@@ -363,13 +362,10 @@ describe("the limits of the keeper's duties", () => {
     );
 
     const empty = { ...worth({ exitAssets: 0n }), "facility.lotCount": 0n };
-    const holding = (name: string, shares: bigint) => ({ "vault.holdingOf": { facility: at(name), shares } });
     const closed = {
       ...empty,
-      ...holding("facility", 0n),
       "facility.state": stateOf("Closed"),
       "facility.classToken": by({ 0: at("senior"), 1: at("equity") }),
-      "vault.classTokens": [at("senior")],
     };
     const EMPTIED = "appraise(facility [])";
     check("values a facility without lots while it pays", empty, EMPTIED);
@@ -380,8 +376,6 @@ describe("the limits of the keeper's duties", () => {
         { ...closed, "markets.postedShares": by({ [token]: 1n }, 0n) },
         EMPTIED,
       );
-    check("does while the vault holds its shares", { ...closed, ...holding("facility", 1n) }, EMPTIED);
-    check("does not for another facility's", { ...closed, ...holding("other", 1n) }, "");
   });
 
   describe("for the feed", () => {

@@ -1,14 +1,16 @@
 import { expect } from "chai";
 import { Contract, JsonRpcProvider, ZeroAddress, ZeroHash, type JsonRpcPayload, type JsonRpcResult } from "ethers";
 
-import { isOlder } from "../../../server/older/marks.ts";
+import * as marks from "../../../server/older/marks.ts";
+import { contractsAt } from "../../../server/protocol/contracts.ts";
+import { DEPLOYMENT } from "../../worlds/scripted.ts";
 
 /** Asks about a facility on a node that gives this answer to every request. ethers makes its own errors of it. */
 async function askedOn(answer: object): Promise<boolean | "thrown"> {
   const provider = new JsonRpcProvider(undefined, 1, { staticNetwork: true, batchMaxCount: 1, batchStallTime: 0 });
   provider._send = (payload) => Promise.resolve([{ id: (payload as JsonRpcPayload).id, ...answer } as JsonRpcResult]);
   try {
-    return await isOlder("facility", new Contract(ZeroAddress, [], provider));
+    return await marks.isOlder("facility", new Contract(ZeroAddress, [], provider));
   } catch {
     return "thrown";
   } finally {
@@ -37,5 +39,22 @@ describe("isOlder", () => {
 
   it("gives no answer on a node that does not have the contract yet", async () => {
     expect(await askedOn({ result: "0x" })).to.equal("thrown");
+  });
+});
+
+describe("the marks of a new deployment's contracts", () => {
+  it("are all false, and ask the node nothing", async () => {
+    const ask = () => Promise.reject(new Error("asked"));
+    const contracts = contractsAt(DEPLOYMENT.addresses, { call: ask, provider: { getCode: ask } as never });
+    const answers = await Promise.all([
+      marks.isOlder("facility", contracts.facility(ZeroAddress)),
+      marks.isOlder("markets", contracts.markets),
+      marks.lacksWorkout("facility", contracts.facility(ZeroAddress)),
+      marks.lacksPremiums(contracts.compute!),
+      marks.lacksPermits(contracts.bonds),
+      marks.lacksCreationRole(contracts.markets),
+      marks.isBeforeRevision(contracts),
+    ]);
+    expect(answers).not.to.include(true);
   });
 });
