@@ -32,8 +32,6 @@ export const BOUNDED_SEARCHES: Readonly<Record<string, string>> = {
   "server/protocol/filingAt.ts": "from an hour's end to its filing",
   "server/protocol/systemEvents.ts": "the blocks since a service's last turn",
   "server/actions/due/firstReport.ts": "the blocks since the newest reported hour",
-  "server/older/formerLeases.ts": "it gives up after some ranges",
-  "server/actions/plantedLeases.ts": "it gives up after some ranges",
   "server/actions/lessee/payee.ts": "the second of an invoice",
   "server/audit/chainEvidence.ts": "from an hour's end to its filing, and the deployment's first blocks",
   "server/cli/deploy/facilityProgress.ts": "the blocks since the command's first run",
