@@ -191,7 +191,7 @@ export const PortfolioSchema = Type.Object(
     positions: Type.Array(PositionSchema),
     totals: Type.Array(TotalSchema),
     vault: Type.Union([VaultPositionSchema, Type.Null()], {
-      description: "only on a deployment of 0.10.0 or earlier; `rackbond exit` takes this money out",
+      description: "only on a deployment of 0.10.0 or earlier; `rackbond exit redeem` takes this money out",
     }),
     otherVaults: Type.Optional(
       Type.Array(VaultPositionSchema, { description: "those in other currencies than the dollar" }),

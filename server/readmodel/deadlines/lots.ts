@@ -38,8 +38,6 @@ export function evidenceDuties(facts: Facts): Duty[] {
     const graceUntilAt = voiding?.name === "GraceSet" ? Number(voiding.args.untilAt) : 0;
     const dueAt = voiding === undefined ? Number(expiresAt) : Math.max(voiding.at, graceUntilAt);
     const deals = dealsWith(facts, [lot]);
-    // The auditor is asked to revoke this level while a payment date is stuck. A revocation leaves no grace.
-    if (isVoid && level === "1" && dueAt <= facts.nowAt && deals.some(({ isStuck }) => isStuck)) return [];
     const isAgreed = deals.some(({ agreedClass }) => Number(level) <= agreedClass);
     // An operator may do without a level that no deal asks for, but a lot in use cannot do without the first.
     const isNeeded = isAgreed || (level === "1" && (deals.length > 0 || lot.leaseId !== null));

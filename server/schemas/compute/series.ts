@@ -85,7 +85,7 @@ export const ProviderCheckSchema = Type.Object(
     ...strict,
     description:
       "NotReady: a host has not passed its check. Down: the provider or the bastion does not answer. NoSignals: the " +
-      "provider is of 0.3.0, or was never started. Unchecked: the bastion is in a private network, the series has no " +
+      "host is the demo's simulated one. Unchecked: the bastion is in a private network, the series has no " +
       "hours in the next week, or this server lacks ssh. Busy: too many checks are running; ask again",
   },
 );

@@ -139,14 +139,12 @@ describe("whatever is asked of the API", () => {
       },
     });
     const readings = intakeOf("inserted");
-    // Contracts that answer six cannot give the lists that the vault and the markets need.
-    const vaultOutlook = () => sampleSources().vaultOutlook();
+    // Contracts that answer six cannot give the lists that the markets need.
     await fuzz(
       await build({
         ...sources,
         ...sampleCapital(),
         readings,
-        vaultOutlook,
         rolesOf: () => Promise.resolve(["auditor"]),
       }),
       SECOND_RUNS,

@@ -7,7 +7,7 @@ import { startFollower } from "../../../server/chain/follow.ts";
 import { connectChain } from "../../../server/chain/provider.ts";
 import { rebuild } from "../../../server/chain/rebuild.ts";
 import type { SwitchingProvider } from "../../../server/chain/rpc.ts";
-import { contractsAt, INTERFACES, type ContractName } from "../../../server/protocol/contracts.ts";
+import { contractsAt, INTERFACES, type CurrentContract } from "../../../server/protocol/contracts.ts";
 import type { Addresses, Deployment } from "../../../server/protocol/deployment.ts";
 import { EXECUTION_SUCCESS } from "../../../server/protocol/safe.ts";
 import { deployedContracts } from "../../../server/protocol/systemContracts.ts";
@@ -33,7 +33,7 @@ function valueOf(param: ParamType, seed: number): unknown {
 }
 
 /** A log of each event that a contract has, with arguments that depend on the seed. */
-function everyLog(address: string, contract: ContractName, seed: number): SimulatedLog[] {
+function everyLog(address: string, contract: CurrentContract, seed: number): SimulatedLog[] {
   const logs: SimulatedLog[] = [];
   (INTERFACES[contract] as Pick<Interface, "forEachEvent">).forEachEvent(({ name, inputs }) => {
     const values = inputs.map((input) => valueOf(input, seed));
@@ -105,7 +105,8 @@ describe("a visitor's search for events", function () {
 
     it("finds each event of each contract by its topics, without searching the node", async () => {
       const contracts = [...deployedContracts(addresses), ["facility", addressOf("facility 1")] as const];
-      for (const seed of [1, 2]) chain.mine(contracts.flatMap(([name, at]) => everyLog(at, name, seed)));
+      for (const seed of [1, 2])
+        chain.mine(contracts.flatMap(([name, at]) => everyLog(at, name as CurrentContract, seed)));
       for (const log of mined()) Object.assign(log, { transactionIndex: log["logIndex"] });
       await follow();
       for (const { address: at, topics } of chain.blocks[1]!.logs) {

@@ -4,7 +4,7 @@ import { makeError, type Interface } from "ethers";
 import { interestByDays } from "../../../server/model/dates.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import type { Addresses } from "../../../server/protocol/deployment.ts";
-import { SYSTEM_CONTRACTS, SYSTEM_FACTORIES } from "../../../server/protocol/systemContracts.ts";
+import { SYSTEM_FACTORIES } from "../../../server/protocol/systemContracts.ts";
 import { openDeployedCode } from "../../../server/readmodel/access/deployedCode.ts";
 import { openTokens } from "../../../server/readmodel/tokens.ts";
 
@@ -35,11 +35,12 @@ describe("the API on contracts of an older version", () => {
   });
 
   it("finds every function of today's contracts in their code, and misses one that is not there", async () => {
-    const addresses = Object.fromEntries(SYSTEM_CONTRACTS.map((name) => [name, name])) as Addresses;
+    const names = Object.keys(SYSTEM_FACTORIES) as (keyof typeof SYSTEM_FACTORIES)[];
+    const addresses = Object.fromEntries(names.map((name) => [name, name])) as Addresses;
     const send = (_: string, [name]: [keyof typeof SYSTEM_FACTORIES]) =>
       Promise.resolve(SYSTEM_FACTORIES[name].bytecode);
     const lacks = await openDeployedCode({ send }, addresses)();
-    for (const name of SYSTEM_CONTRACTS)
+    for (const name of names)
       (INTERFACES[name] as Interface).forEachFunction((one) =>
         expect(lacks(name, one.selector), one.name).to.equal(false),
       );

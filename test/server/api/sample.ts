@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import { zstdCompressSync } from "node:zlib";
 import type { Hex } from "../../../server/protocol/bytes.ts";
-import { PublicDeploymentSchema, type PublicDeployment } from "../../../server/protocol/deployment.ts";
+import { PublicDeploymentSchema, toDeploymentId, type PublicDeployment } from "../../../server/protocol/deployment.ts";
 import { DROP_REASONS } from "../../../server/protocol/telemetry/drops.ts";
 import type * as api from "../../../server/schemas/api.ts";
 import type { Payment } from "../../../server/schemas/facilities.ts";
@@ -298,11 +298,13 @@ const proof: DeviceProof = {
 export const FILE_TEXT = `${JSON.stringify(signedReading)}\n`.repeat(100);
 
 const sampleDeployment: PublicDeployment = {
-  id: "00000000-0000-4000-8000-000000000000",
+  id: toDeploymentId("00000000-0000-4000-8000-000000000000"),
   chainId: 31_337,
   startBlock: 1,
   addresses: Object.fromEntries(
-    Object.keys(PublicDeploymentSchema.properties.addresses.properties).map((name) => [name, ADDRESS]),
+    Object.keys(PublicDeploymentSchema.properties.addresses.properties)
+      .filter((name) => name !== "vault")
+      .map((name) => [name, ADDRESS]),
   ) as unknown as PublicDeployment["addresses"],
   facilities: [],
   indexFeeds: [],

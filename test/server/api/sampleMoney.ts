@@ -310,6 +310,7 @@ const position: Position = {
   valueAssets: "80",
   valueComputedAt: "1763990000",
   isValueUsable: true,
+  valueState: "Usable",
   xirrBps: -250,
 };
 

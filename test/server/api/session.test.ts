@@ -73,15 +73,16 @@ describe("session", () => {
     expect((await app.inject(post("/v1/session", { ...signed, secret }))).statusCode).to.equal(200);
   });
 
-  it("is opened by a command at an older API, which knows no secret", async () => {
-    const older = Fastify();
-    apps.push(older);
-    older.all("*", async ({ url, body, host }, reply) => {
+  it("is not opened by a command without its secret, if a server refuses that", async () => {
+    const between = Fastify();
+    apps.push(between);
+    between.all("*", async ({ url, body, host }, reply) => {
       const renamed = JSON.parse(JSON.stringify(body).replace('"secret"', '"unknown"')) as object;
       const answer = await app.inject(post(url, renamed, { host }));
       return await reply.code(answer.statusCode).send(answer.body);
     });
-    await apiAt(await older.listen({ host: "127.0.0.1", port: 0 })).signIn(wallet);
+    const api = apiAt(await between.listen({ host: "127.0.0.1", port: 0 }));
+    expect(await api.signIn(wallet).catch((error: unknown) => error)).to.include({ code: "Request_Invalid" });
   });
 
   it("opens for who signed the challenge, says who it is and what it is on the chain, and closes", async () => {
@@ -265,6 +266,7 @@ describe("session", () => {
 
   it("knows the access manager's roles by the ids that the deployment gives them", () => {
     const deployed = Object.entries(ROLES).map(([name, { roleId }]) => [Number(roleId), name.toLowerCase()]);
-    expect(deployed).to.deep.equal([...AUTHORITY_ROLES.entries()]);
+    const ofVault = ["curator", "allocator", "limiter"];
+    expect(deployed).to.deep.equal([...AUTHORITY_ROLES.entries()].filter(([, name]) => !ofVault.includes(name)));
   });
 });

@@ -248,26 +248,7 @@ describe("tables for people", () => {
     }
   });
 
-  it("have shares of the vault with the vault's decimals, and amounts of no known token as they are", async () => {
-    const request = {
-      requestId: "1",
-      controller: null,
-      openedAt: "1764000000",
-      fillableAt: "1764000000",
-      pendingShares: "2500000000000",
-      claimableShares: "0",
-      claimableAssets: "1500000",
-      cancelledShares: "0",
-      filledBps: 5_000,
-    };
-    const { addresses, ...deployment } = sampleSources().deployment();
-    const app = await build({
-      vaultRequests: () => Promise.resolve([request]),
-      deployment: () => ({ ...deployment, addresses: { ...addresses, vault: OTHER } }),
-      token: (address) => Promise.resolve({ symbol: "T", decimalCount: address === OTHER ? 12 : 6 }),
-    });
-    const [{ data } = { data: [] }] = (await asked(app, "/v1/vault/requests")).sheets;
-    expect(data[1]!.slice(4)).to.deep.equal([2.5, 0, 1.5, 0, 0.5]);
+  it("have amounts of no known token as they are", async () => {
     const none = await build({ token: () => Promise.resolve(undefined) });
     const [{ data: lots } = { data: [] }] = (await asked(none, "/v1/lots")).sheets;
     expect(lots[1]![lots[0]!.indexOf("Cost (smallest unit)")]).to.equal(1);

@@ -12,6 +12,6 @@ describe("finding: a stranger's text that is not UTF-8", () => {
     };
     const { fragment, args } = INTERFACES.profiles.parseLog(log)!;
     expect(jsonFields(fragment.inputs, args)).to.include({ name: "", website: "site" });
-    expect(plainEvent("profiles", log)?.args).to.include({ name: "", website: "site" });
+    expect(plainEvent({}, "profiles", log)?.args).to.include({ name: "", website: "site" });
   });
 });

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 
 import { expect } from "chai";
-import { ZeroAddress, ZeroHash, getAddress, id } from "ethers";
+import { ZeroHash, id } from "ethers";
 
 import type { RpcCall } from "../../../scripts/rehearse/limits.ts";
 import { openClosing } from "../../../server/base/closing.ts";
@@ -137,27 +137,6 @@ describe("the stored events, compared with the contracts", () => {
     await send(asOperator().telemetry.halt(2n ** 64n - 1n));
     await send(asOperator().telemetry.resolve(false));
     await followerAt(stage.provider).catchUp();
-  });
-
-  it("leave out a vault that is no longer in the deployment file", async () => {
-    const { deployment } = stage.world;
-    const { vault, ...addresses } = deployment.addresses;
-    const args = { from: ZeroAddress, to: vault, value: "1" };
-    // A transfer that the chain has since undone, in blocks for which the vault was not followed.
-    await stage.store.db.query(
-      `insert into events (block, log_index, tx_hash, address, contract, name, args)
-       select block, 1000000, tx_hash, address, contract, 'Transfer', $1 from events where name = 'VaultUpdate'`,
-      [args],
-    );
-    const followerOf = (address: string) =>
-      startFollower({
-        store: stage.store,
-        provider: stage.provider,
-        deployment: { ...deployment, addresses: { ...addresses, vault: address } },
-      });
-    expect(await followerOf(vault).catchUp().catch(messageOf)).to.contain(`shares of ${vault}`);
-    await followerOf(getAddress(`0x${"1".repeat(40)}`)).catchUp();
-    await stage.store.db.query("delete from events where log_index = 1000000");
   });
 
   it("are tallied in linear time if a stranger adds thousands of sites, nodes and leases", async () => {

@@ -81,8 +81,8 @@ describe("calls to contracts", () => {
     hasMulticall = false;
     const contractsOf = open();
     const ask = async () => {
-      const { vault } = contractsOf(`0x${String(sent.length).padStart(64, "0")}`);
-      await Promise.all([vault.totalAssets(), vault.freeAssets()]);
+      const { registry } = contractsOf(`0x${String(sent.length).padStart(64, "0")}`);
+      await Promise.all([registry.lotCount(), registry.nodeCount()]);
     };
     await ask();
     await ask();
@@ -97,16 +97,16 @@ describe("calls to contracts", () => {
       const answered = send(...asked);
       return isHung ? new Promise(() => undefined) : answered;
     }) as typeof send;
-    const { vault, bonds } = contractsAfter({ send: hanging }, addresses, { hash: HASH });
-    await Promise.all([vault.totalAssets(), vault.freeAssets()]);
+    const { registry, bonds } = contractsAfter({ send: hanging }, addresses, { hash: HASH });
+    await Promise.all([registry.lotCount(), registry.nodeCount()]);
     isHung = true;
     void bonds.ledgerAssets();
     while (callCount() < 2) await nextTurn();
     isHung = false;
-    const [startMs, first] = [performance.now(), vault.balanceOf(ADDRESS)];
+    const [startMs, first] = [performance.now(), registry.changeCount(1)];
     await nextTurn();
     await nextTurn();
-    const second = vault.totalSupply();
+    const second = registry.changeCount(2);
     await nextTurn();
     // A machine that stalls here can use up the time for gathering.
     const hasStalled = performance.now() - startMs > 45;
@@ -114,20 +114,27 @@ describe("calls to contracts", () => {
     expect(callCount()).to.be.within(3, hasStalled ? 4 : 3);
   });
 
+  it("are gathered too if only an older deployment has their functions", async () => {
+    const addresses = { ...sampleSources().deployment().addresses, vault: ADDRESS };
+    const { vault } = contractsAfter({ send }, addresses, { hash: HASH });
+    await Promise.all([vault!.totalAssets(), vault!.freeAssets()]);
+    expect(callCount()).to.equal(1);
+  });
+
   it("are made once a block", async () => {
     const contractsOf = open();
-    await Promise.all([contractsOf().vault.totalAssets(), contractsOf().vault.totalAssets()]);
-    await contractsOf().vault.totalAssets();
+    await Promise.all([contractsOf().registry.lotCount(), contractsOf().registry.lotCount()]);
+    await contractsOf().registry.lotCount();
     expect(callCount()).to.equal(1);
-    await contractsOf(`0x${"cd".repeat(32)}`).vault.totalAssets();
+    await contractsOf(`0x${"cd".repeat(32)}`).registry.lotCount();
     expect(callCount()).to.equal(2);
   });
 
   it("do not fail with one that reverts, whose error is kept too", async () => {
-    const { vault, bonds } = open()();
-    const selector = INTERFACES.vault.getFunction("freeAssets").selector;
+    const { registry, bonds } = open()();
+    const selector = INTERFACES.registry.getFunction("nodeCount").selector;
     answer = ({ data }) => (data === selector ? revertOf(REVERT) : ZEROS);
-    const ask = () => Promise.all([vault.totalAssets(), answerOrRefusal(vault.freeAssets()), bonds.ledgerAssets()]);
+    const ask = () => Promise.all([registry.lotCount(), answerOrRefusal(registry.nodeCount()), bonds.ledgerAssets()]);
     const [total, refusal, ledger] = await ask();
     expect([total, ledger]).to.deep.equal([0n, 0n]);
     expect(refusal).to.include({ code: "Facilities_BadClass" });
@@ -137,21 +144,21 @@ describe("calls to contracts", () => {
   });
 
   it("are made again by themselves if one may have used the gas of the others", async () => {
-    const { vault } = open()();
-    const selector = INTERFACES.vault.getFunction("freeAssets").selector;
+    const { registry } = open()();
+    const selector = INTERFACES.registry.getFunction("nodeCount").selector;
     const starved = ({ data }: Call) => (data === selector ? `0x${"01".repeat(32)}` : revertOf(null));
     answer = (call) => (callCount() === 1 ? starved(call) : ZEROS);
-    expect(await Promise.all([vault.totalAssets(), vault.freeAssets()])).to.deep.equal([0n, 0n]);
+    expect(await Promise.all([registry.lotCount(), registry.nodeCount()])).to.deep.equal([0n, 0n]);
     expect(callCount()).to.equal(3);
   });
 
   it("are asked again after the node had no answer", async () => {
-    const { vault } = open()();
+    const { registry } = open()();
     answer = () => new Error("timeout");
-    const error: unknown = await vault.totalAssets().catch((refused: unknown) => refused);
+    const error: unknown = await registry.lotCount().catch((refused: unknown) => refused);
     expect(error).to.have.property("code", "Chain_NoAnswer");
     answer = () => ZEROS;
-    expect(await vault.totalAssets()).to.equal(0n);
+    expect(await registry.lotCount()).to.equal(0n);
   });
 
   it("fail if the node lacks the block, instead of reporting a contract's refusal", async () => {
@@ -159,20 +166,20 @@ describe("calls to contracts", () => {
       const error: unknown = await work.catch((refused: unknown) => refused);
       return (error as { code: string }).code;
     };
-    const { vault } = open()();
+    const { registry } = open()();
     answer = () => revertOf(null);
-    expect(await codeOf(vault.totalAssets())).to.equal("Chain_NoAnswer");
+    expect(await codeOf(registry.lotCount())).to.equal("Chain_NoAnswer");
     answer = ({ data }) => (data === "0x" ? "0x" : revertOf(null));
-    expect(await codeOf(vault.totalAssets())).to.equal("CALL_EXCEPTION");
+    expect(await codeOf(registry.lotCount())).to.equal("CALL_EXCEPTION");
   });
 
   it("are sent separately if they may change what the next one reads", async () => {
-    const { leases, classPrice, vault } = open()();
+    const { leases, classPrice, registry } = open()();
     await Promise.all([
       leases.settle.staticCall(1n, 0n),
       classPrice(ADDRESS).price(),
-      vault.totalAssets(),
-      vault.freeAssets(),
+      registry.lotCount(),
+      registry.nodeCount(),
     ]);
     const alone = sent.filter(({ method, call }) => method === "eth_call" && call.to !== MULTICALL);
     expect(alone.map(({ call }) => call.data.slice(0, 10)).sort()).to.deep.equal(

@@ -109,14 +109,14 @@ describe("a deployment file that changes while a service runs", () => {
     const { loanToken, oracle, irm, lltv } = market;
     const ofNoClass = { ...market, collateralToken: irm, id: marketId([loanToken, irm, oracle, irm, lltv]) };
     const markets = [{ ...market, lltv: "1" }, ofNoClass];
-    write(withFacilities({ ...facility, address: whole.addresses.vault }, { ...facility, markets }));
+    write(withFacilities({ ...facility, address: whole.addresses.gate }, { ...facility, markets }));
     await look();
     expect([deployment.facilities, warnings().length]).to.deep.equal([[{ ...facility, markets: [] }], 3]);
   });
 
   it("leaves a changed contract to a restart, and gives the facility beside it", async () => {
     const { deployment, look, warnings } = watch(withoutDeal());
-    write({ ...whole, addresses: { ...whole.addresses, faults: whole.addresses.vault } });
+    write({ ...whole, addresses: { ...whole.addresses, faults: whole.addresses.gate } });
     await look();
     expect(deployment).to.deep.equal(whole);
     expect(warnings()).to.deep.equal([`warning: ${file}: a change of its addresses takes effect only at a restart`]);

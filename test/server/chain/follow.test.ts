@@ -109,7 +109,6 @@ describe("follower", () => {
         "registry",
         "telemetry",
         "valuation",
-        "vault",
       ]);
       const logs = await world.provider.getLogs({
         address: [...new Set(events.map(({ address }) => address))],

@@ -74,7 +74,7 @@ describe("the follower behind a public service", () => {
     const vaults = Array.from({ length: 1_000 }, (_, at) => ({ address: addressOf(at), startBlock: START_BLOCK }));
     const following = follower({ vaults } as Deployment);
     const mineTransfer = () =>
-      chain.mine([eventLog(addressOf(999), "vault", "Transfer", [addressOf(1), addressOf(2), 1])]);
+      chain.mine([eventLog(addressOf(999), "classToken", "Transfer", [addressOf(1), addressOf(2), 1])]);
     mineSite();
     mineTransfer();
     chain.mineEmpty(10);

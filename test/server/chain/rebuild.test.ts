@@ -69,8 +69,6 @@ describe("rebuild", () => {
       await model.positions(id, page),
       await model.marketHistory(id, page),
       await model.prices(page, {}),
-      await model.vault(),
-      await model.vaultHoldings(page),
       await model.sites(page),
       await model.nodes(page, {}),
       await model.models(page),
@@ -130,7 +128,7 @@ describe("rebuild", () => {
   });
 
   it("after a re-org, the live read model equals one built from the new branch alone", async () => {
-    const { investors, saver, operator, admin } = world.cast;
+    const { investors, operator, admin } = world.cast;
     const [borrower] = investors;
     const { markets } = world.deployment.addresses;
     await send(
@@ -143,7 +141,6 @@ describe("rebuild", () => {
     const branch = async (name: string, shares: bigint, delaySec: number) => {
       await send(as(borrower!).markets.supplyCollateral(params(), shares, borrower!.address, "0x"));
       await send(as(operator).registry.registerSite("0x5553", encodeBytes32String(name)));
-      await send(as(saver).vault.requestRedeem(shares, saver.address, saver.address));
       await send(as(admin).authority.grantRole(9n, operator.address, delaySec));
       await advanceTo(world.provider, START_AT + delaySec);
       await send(as(admin).markets.accrueInterest(params()));

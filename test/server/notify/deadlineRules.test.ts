@@ -43,10 +43,9 @@ const ofCredentials = [false, true].flatMap((isRenewalSigned) => {
   return deadlinesOf(credentialDuties(facts as CredentialFacts), NOW_AT);
 });
 const rateOf = (name: string) => deadlinesAt(NOW_AT, { deals: [{ ...DEAL, indexIds: [encodeBytes32String(name)] }] });
-const ofStuck = (hasWorkout: boolean) =>
-  deadlinesAt(dayAt(45), { deals: [{ ...DEAL, isStuck: true, hasWorkout }] }).filter(
-    ({ kind }) => kind === "PaymentStuck",
-  );
+const ofStuck = deadlinesAt(dayAt(45), { deals: [{ ...DEAL, isStuck: true }] }).filter(
+  ({ kind }) => kind === "PaymentStuck",
+);
 const ofUnsent = [
   { halt: { fromEpoch: 9n, sinceAt: BigInt(NOW_AT) } },
   { silence: { lateAt: NOW_AT, tooLateAt: dayAt(1), silentAt: dayAt(31) } },
@@ -100,7 +99,7 @@ const ALL = [
     NOW_AT,
   ),
   ...ofUnsent,
-  ...ofStuck(true),
+  ...ofStuck,
   ...rateOf("TONA").filter(({ kind }) => kind === "FixingDue"),
   ...deadlinesAt(NOW_AT),
   ...ofCredentials,
@@ -257,9 +256,13 @@ describe("deadlines: the rules", () => {
     expect(causesOf(true)).to.deep.equal(["dark", "token"]);
   });
 
-  it("ask for no revocation at a stuck date where an unattested lot is always a known zero", () => {
-    const asksFor = (hasWorkout: boolean) => ofStuck(hasWorkout).some(({ what }) => what.en.includes("revoke"));
-    expect([asksFor(true), asksFor(false)]).to.deep.equal([true, false]);
+  it("ask for no subscription and no new cover on an older deployment", () => {
+    const askedOn = (addresses: object) =>
+      deadlinesAt(NOW_AT, { addresses })
+        .filter(({ command, what }) => command?.includes("subscribe") === true || what.en.includes("a new cover"))
+        .map(({ kind }) => kind);
+    expect(askedOn({})).to.have.members(["RaiseEnding", "CoverExpiring"]);
+    expect(askedOn({ vault: OFFICE })).to.deep.equal([]);
   });
 
   it("ask for the hand-over of a bought lot, which `operator pass` refuses", () => {

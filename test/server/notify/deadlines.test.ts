@@ -61,7 +61,7 @@ describe("deadlines: on a chain", () => {
   };
   const listed = async (query: string) => {
     await program.follow();
-    return (await getJson<Page<Deadline>>(program, `/v1/deadlines?limit=200&allKinds=true&${query}`)).items;
+    return (await getJson<Page<Deadline>>(program, `/v1/deadlines?limit=200&${query}`)).items;
   };
   const told = async (wallet: Wallet, subject: Subject, idPart = "") => {
     const recipients = [{ email: "a@example.org", subjects: [subject] }];
@@ -125,32 +125,23 @@ describe("deadlines: on a chain", () => {
     );
   });
 
-  it("tells the guardian and the auditor what to do while the token makes a payment date fail", async () => {
-    const { admin, auditor } = world.cast;
+  it("tells the guardian what to do while the token makes a payment date fail", async () => {
+    const { admin } = world.cast;
     const { authority } = as(admin);
     const guardianId = AUTHORITY_ROLES.indexOf("guardian");
     const selector = as(admin).markets.pauseBorrowing.fragment.selector;
     await send(authority.setTargetFunctionRole(world.deployment.addresses.markets, [selector], guardianId));
     await send(authority.grantRole(guardianId, admin.address, 0));
     const roles = async () => (await listed("kind=PaymentStuck")).map(({ role }) => role);
-    const renewals = async () =>
-      (await listed("kind=EvidenceExpiring")).filter(({ deadlineId }) => deadlineId === "evidence/1/1");
-    const { dueAt: expiresAt } = (await renewals())[0]!;
     expect(await roles()).to.deep.equal([]);
 
     const withoutReason = "0x60006000fd";
-    await whileRefusing(async () => void expect(await roles()).to.deep.equal(["guardian", "auditor"]), withoutReason);
+    await whileRefusing(async () => void expect(await roles()).to.deep.equal(["guardian"]), withoutReason);
     await whileRefusing(async () => {
       const { severity, text } = await toldOnce(admin, "PaymentStuck", "pause");
-      expect(`${severity} ${text}`).to.match(/^critical .*markets\.pauseBorrowing.*vault\.pause/);
-      const revocation = await toldOnce(auditor, "PaymentStuck", "revoke");
-      expect(revocation.text).to.contain("govern call registry.revokeAttestation LOT 1");
-      expect(revocation.command ?? null).to.equal(null);
-      await send(as(auditor).registry.revokeAttestation(1, 1));
-      expect(await renewals()).to.deep.equal([]);
+      expect(`${severity} ${text}`).to.match(/^critical .*markets\.pauseBorrowing/);
     });
-    expect([await roles(), (await renewals()).length]).to.deep.equal([[], 1]);
-    await send(as(auditor).registry.attest(1, 1, expiresAt, id("inventory")));
+    expect(await roles()).to.deep.equal([]);
   });
 
   it("tells an unpaid invoice three times before a default is possible, until a third party pays", async () => {

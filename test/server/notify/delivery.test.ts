@@ -189,6 +189,17 @@ describe("notify: delivery", () => {
     expect(settingsOf().warning).to.include("chmod 600");
   });
 
+  it("reads settings and a state file that name the vault's subjects", async () => {
+    const recipients = [webhook({ subjects: ["RedemptionReady", "NodeMissing"], except: ["vaultSuspended"] })];
+    const [recipient] = settingsOf({ recipients }).recipients;
+    expect([...recipient!.subjects]).to.deep.equal(["NodeMissing", "Unwatched"]);
+    const open = [{ ...notice("redemption"), subject: "RedemptionReady", source: "vault", toldMs: 0 }];
+    const ledger = { open, waiting: [], failedCount: 0, nextTryMs: 0 };
+    doubles.write("state.json", { format: 1, recipients: { [recipient!.key]: ledger } });
+    await turn(found(notice("a")), 0, { recipients });
+    expect(told()).to.deep.equal(["began a"]);
+  });
+
   it("joins what piles up for a recipient that is away", async () => {
     hook.status = 503;
     for (let count = 0; count < 21; count++) await turn(found(notice("stays"), notice(`flaps ${count % 2}`)));
@@ -243,7 +254,7 @@ describe("notify: delivery", () => {
       [{ recipients: [webhook({ subjects: ["ClaimReady"] })] }, "ClaimReady needs"],
       [{ account: "0x12" }, "is not an address"],
       [{ recipients: [webhook({ subjects: ["Nodes"] })] }, "the subjects are NodeMissing"],
-      [{ recipients: [webhook({ subjects: ["RedemptionReady"] })] }, 'needs "account" and "rpc"'],
+      [{ recipients: [webhook({ subjects: ["LoanAtRisk"] })] }, 'needs "account" and "rpc"'],
       [{ recipients: [webhook({ secretFile: undefined })] }, "openssl rand"],
       [{ recipients: [webhook({ secretFile: undefined })] }, 'set "service" to one of slack, discord'],
       [{ recipients: [webhook({ secretFile: undefined, service: "webhook" })] }, "24 bytes or more"],

@@ -137,7 +137,7 @@ describe("notify: calls that nobody sends", () => {
   });
 
   describe("in a purchase on the contracts of 0.9.0", () => {
-    before(() => start({ isPurchase: true, isOlder: true }));
+    before(() => start({ isPurchase: true, release: "0.9.0" }));
     after(stop);
 
     it("says that an expiry of evidence lowers the value", async () => {

@@ -51,7 +51,6 @@ const CASES = {
   RackbondLotForSale: ["rackbond_facility_lots_for_sale", "0x180", "1x180"],
   RackbondCostsOverFee: ["rackbond_facility_costs_over_fee", "0x180", "250x180"],
   RackbondUnwindScheduled: ["rackbond_facility_unwindable_from_seconds", "0x180", "500000x180"],
-  RackbondVaultSuspended: ["rackbond_vault_suspended_until_seconds", "0x180", "500000x180"],
   RackbondExporterFrozen: ["rackbond_agent_measured_boards", "8x180", "8x100 7x80"],
   RackbondScrapesFailing: ["rackbond_agent_last_scrape_timestamp_seconds", "0+60x180", "0x180"],
   RackbondReadingsStuck: ["rackbond_agent_unsent_readings", "0x170 1x10", "1x180"],

@@ -1,5 +1,4 @@
 import { expect } from "chai";
-import { toBeHex } from "ethers";
 import { buildApp } from "../../../server/api/app.ts";
 import { listen } from "../../../server/api/listen.ts";
 import type { Api } from "../../../server/api/http.ts";
@@ -9,7 +8,6 @@ import { covenantNotices, leaseNotices, lostTimeNotices, paymentNotices } from "
 import type { Facility, LotDetail, LotMeterRecord } from "../../../server/schemas/api.ts";
 import type { Lease } from "../../../server/schemas/leases.ts";
 import { ALERT_KINDS, type Alert } from "../../../server/schemas/registry.ts";
-import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import { ADDRESS, sampleSources } from "../api/sample.ts";
 import { testConfig } from "../testConfig.ts";
 import { openDoubles } from "./doubles.ts";
@@ -85,12 +83,12 @@ describe("notify: what is reported", () => {
     expect(at(after(48), 8)[0]!.text).to.include("8.0 of their 56 GPU-hours");
   });
 
-  describe("from an API, agents and the chain", () => {
+  describe("from an API and agents", () => {
     let doubles: ReturnType<typeof openDoubles>;
     let app: Api;
     let url: string;
     let isReady = true;
-    let isOlder = false;
+    let isOracle = false;
     before(async () => {
       doubles = openDoubles();
       const alerts = ALERT_KINDS.map((kind): Alert => ({
@@ -113,7 +111,7 @@ describe("notify: what is reported", () => {
         lots: () => Promise.resolve([lot]),
         leases: () => Promise.resolve([{ ...lease, endAt: "1900000000" }]),
         deadlines: () =>
-          isOlder ? Promise.reject(new HttpProblem(404, "Route_Unknown", "no route")) : sample.deadlines(),
+          isOracle ? Promise.reject(new HttpProblem(404, "Route_Unknown", "no route")) : sample.deadlines(),
         alerts: () => Promise.resolve(alerts),
       });
       app = await buildApp({ config: testConfig(), sources });
@@ -151,10 +149,10 @@ describe("notify: what is reported", () => {
       expect(text).to.not.match(/null|undefined/);
     });
 
-    it("what a server without the list of deadlines has, and that the list is missing", async () => {
-      isOlder = true;
+    it("what an oracle has, and that it lacks the list of deadlines", async () => {
+      isOracle = true;
       const text = textsOf(await watching({ account: ADDRESS })()).join();
-      isOlder = false;
+      isOracle = false;
       expect(text).to.include("Level 2 of the evidence of lot 1").and.include("has no list of deadlines");
     });
 
@@ -180,31 +178,6 @@ describe("notify: what is reported", () => {
         .includes("none of the 8 boards");
       agent.status = 404;
       expect((await check())[0]).to.include({ subject: "NodeMissing" });
-    });
-
-    it("money that the vault has ready", async () => {
-      const node = await doubles.web();
-      const { classToken } = INTERFACES;
-      const results: Record<string, string> = {
-        [INTERFACES.vault.encodeFunctionData("maxWithdraw", [ADDRESS])]: toBeHex(103_020_000, 32),
-        [INTERFACES.vault.encodeFunctionData("suspendedUntilAt")]: toBeHex(0, 32),
-        [classToken.encodeFunctionData("decimals")]: toBeHex(6, 32),
-        [classToken.encodeFunctionData("symbol")]: classToken.encodeFunctionResult("symbol", ["tUSD"]),
-      };
-      type Call = { id: number; method: string; params: [{ data: string }] };
-      const answerTo = ({ id, method, params }: Call) => {
-        return {
-          jsonrpc: "2.0",
-          id,
-          result: method === "eth_call" ? (results[params[0].data] ?? toBeHex(0, 32)) : toBeHex(sample.chainId()),
-        };
-      };
-      node.answer = (body) => {
-        const asked = JSON.parse(body) as Call | Call[];
-        return Array.isArray(asked) ? asked.map(answerTo) : answerTo(asked);
-      };
-      const notices = await watching({ account: ADDRESS, rpc: node.url })();
-      expect(notices.at(-1)!.text).to.include("The vault has 103.02 tUSD ready for you.");
     });
 
     it("by the command, which tells a recipient once", async () => {

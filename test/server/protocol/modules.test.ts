@@ -6,18 +6,16 @@ import { modulesOf, type Switches } from "../../../server/protocol/modules.ts";
 import { PERMITS, selectorOf } from "../../../server/protocol/permits.ts";
 import { PUBLIC_ROLE_ID } from "../../../server/protocol/restricted.ts";
 
-const FIRST = { facilities: "factory", markets: "markets", vault: "dollars" };
+const FIRST = { facilities: "factory", markets: "markets" };
 const GUARDED: Switches = {
   mayHoldShares: () => Promise.resolve(false),
-  isPaused: () => Promise.resolve(true),
   roleOf: (_, selector) =>
     Promise.resolve((Object.values(PERMITS).find((one) => selectorOf(one) === selector) ?? PERMITS.CLOSED).roleId),
   membersOf: (roleId) => Promise.resolve(roleId === 0n ? ["administrator"] : []),
-  lacksPermits: () => Promise.resolve(false),
 };
 
 function read(changed: Partial<Switches>, addresses: object = { ...FIRST, compute: "compute", power: "power" }) {
-  const deployment = { addresses, vaults: [{ code: "JPY", address: "yen" }] } as PublicDeployment;
+  const deployment = { addresses } as PublicDeployment;
   return modulesOf(deployment, { ...GUARDED, ...changed });
 }
 
@@ -29,10 +27,16 @@ describe("the states of the modules", () => {
       expect(await read({ roleOf: () => Promise.resolve(roleId) })).to.include(OPEN);
   });
 
-  it("are open in older contracts whatever the permits' roles, and closed without a contract", async () => {
-    const older = { lacksPermits: () => Promise.resolve(true) };
-    expect(await read(older)).to.include({ ...OPEN, lending: "closed", vault: "closed" });
-    expect(await read(older, FIRST)).to.include({ spot: "closed", auctions: "closed", power: "closed" });
+  it("are closed without a contract, and all on an older deployment", async () => {
+    const open = { roleOf: () => Promise.resolve(PUBLIC_ROLE_ID), mayHoldShares: () => Promise.resolve(true) };
+    expect(await read(open, FIRST)).to.include({
+      lending: "open",
+      spot: "closed",
+      auctions: "closed",
+      power: "closed",
+    });
+    const older = await read(open, { ...FIRST, compute: "compute", power: "power", vault: "vault" });
+    expect(Object.values(older)).to.deep.equal(Array(5).fill("closed"));
   });
 
   it("keep auctions closed while no auctioneer may sell", async () => {
@@ -45,9 +49,5 @@ describe("the states of the modules", () => {
     const roleOf = (contract: string, one: string) =>
       one === selector ? Promise.resolve(0n) : GUARDED.roleOf(contract, one);
     expect(await read({ roleOf })).to.include({ unsafeFacilities: "limited" });
-  });
-
-  it("call the vault closed only if none takes deposits", async () => {
-    expect(await read({ isPaused: (vault) => Promise.resolve(vault !== "yen") })).to.include({ vault: "limited" });
   });
 });

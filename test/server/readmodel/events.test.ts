@@ -547,8 +547,10 @@ describe("read model out of events", () => {
         contractsAfter: () => ({ ...silentContracts, facility: lacking }),
       });
       const [today, then] = [(await model.facility(second))!, (await released.facility(second))!];
-      expect(today.ruleCautions.map(({ code }) => code)).to.deep.equal(["NoOwner"]);
-      expect(then.ruleCautions.map(({ code }) => code)).to.deep.equal(["NoWorkout", "NoOwner"]);
+      expect(today.cautions.map(({ code }) => code))
+        .to.include("NoOwner")
+        .and.not.include("NoWorkout");
+      expect(then.cautions.map(({ code }) => code)).to.include.members(["NoWorkout", "NoOwner"]);
       expect(then).to.include({ isOlder: false, hasWorkout: false, ownership: null, standstill: null });
     });
 

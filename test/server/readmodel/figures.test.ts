@@ -16,7 +16,6 @@ import { arrearsOf, changesOf } from "../../../server/readmodel/facility/arrears
 import { computeTrailingDscr } from "../../../server/readmodel/facility/facilities.ts";
 import { calendarOf } from "../../../server/readmodel/facility/payments.ts";
 import { yieldsOf } from "../../../server/readmodel/facility/values.ts";
-import { earnedBetween } from "../../../server/readmodel/markets/vaultOutlook.ts";
 import { openTokens } from "../../../server/readmodel/tokens.ts";
 import { viewsOf } from "../../../server/readmodel/views.ts";
 import type { Store } from "../../../server/store/store.ts";
@@ -159,16 +158,6 @@ describe("arrears", () => {
   });
 });
 
-describe("what the vault earned", () => {
-  const at = (days: bigint, exitWad: bigint) => ({ at: days * DAY, exitWad });
-
-  it("is the change of its exit price, and that compounded over a year", () => {
-    expect(earnedBetween(at(0n, 1_000n), at(30n, 1_008n))).to.include({ gainBps: 80, yearlyBps: 1_018 });
-    expect(earnedBetween(at(0n, 1_000n), at(7n, 990n))).to.include({ gainBps: -100, yearlyBps: -4_079 });
-    expect(earnedBetween(at(0n, 1_000n), at(7n, 2_000n))).to.include({ gainBps: 10_000, yearlyBps: null });
-  });
-});
-
 describe("a facility that pays less than is due", () => {
   const [facility, token, giver, holder] = [1, 2, 3, 4].map((n) => `0x${String(n).repeat(40)}`) as [
     string,
@@ -264,7 +253,7 @@ describe("a facility that pays less than is due", () => {
   });
 
   it("gives a yearly return to a holder who was sent shares: they count with their value then", async () => {
-    const addresses = { markets: "", leverage: "", vault: "", asset: giver };
+    const addresses = { markets: "", leverage: "", asset: giver };
     const { ledger, transfers } = await viewsOf(store)(async (now) => {
       const tokens = openTokens(() => silentContracts, silentParts.provider);
       const [own] = await ledgersOf(now, tokens, { account: holder, addresses, method: "fifo" });

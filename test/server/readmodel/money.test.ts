@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ZeroAddress, ZeroHash, type Wallet, toBeHex } from "ethers";
+import { ZeroAddress, ZeroHash, type Wallet } from "ethers";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { readSheet } from "read-excel-file/node";
@@ -7,22 +7,16 @@ import { fund } from "../../../world/seed.ts";
 import { callsOf } from "../../../server/actions/action.ts";
 import { claimAllPlan } from "../../../server/actions/shares/claimAll.ts";
 import { unitOf } from "../../../server/actions/stablecoin/wallet.ts";
-import { forgetAbove, insertBlocks } from "../../../server/chain/events.ts";
 import type { Program } from "../../../server/local.ts";
 import type * as api from "../../../server/schemas/api.ts";
-import type { Vault } from "../../../server/schemas/exchange.ts";
 import type { CalendarDate, Holder, Payment } from "../../../server/schemas/facilities.ts";
 import type { Flow, Portfolio, TaxYear } from "../../../server/schemas/money.ts";
 import type { Profile } from "../../../server/schemas/profiles.ts";
 import type { MonthlyReport, ReportListItem } from "../../../server/schemas/reports.ts";
 import type { Appraisal, FacilityTelemetry, FacilityValue } from "../../../server/schemas/values.ts";
-import type { Hex } from "../../../server/protocol/bytes.ts";
 import { contractsAt, send, sendAppraisal, type Contracts } from "../../../server/protocol/contracts.ts";
 import { signOrder } from "../../../server/protocol/order.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
-import { DAY_SEC } from "../../../server/protocol/units.ts";
-import { openVaultPrices } from "../../../server/readmodel/markets/vaultPrices.ts";
-import { viewsOf } from "../../../server/readmodel/views.ts";
 import { TestStable__factory } from "../../../types/factories/mocks/TestStable__factory.ts";
 import {
   FIRST_PAYMENT_AT,
@@ -35,8 +29,6 @@ import {
   type Page,
   type RunningWorld,
 } from "../../worlds/withProgram.ts";
-import { silentContracts } from "./silent.ts";
-import { openStoreIn } from "../../worlds/database.ts";
 
 const total = (values: (string | bigint)[]) => values.reduce<bigint>((sum, value) => sum + BigInt(value), 0n);
 
@@ -127,7 +119,6 @@ describe("read model of money", () => {
     program = await startRunning(world, dataDir);
     contracts = program.contracts;
     for (let n = 0; n < 2; n++) epochs.push(await runHour(world, program));
-    // The chain has the state of this appraisal's block, unlike that of the world's own first one.
     await sendAppraisal(as(buyer).valuation, facility, [1n, 2n]);
     await tradeAndPay();
   });
@@ -166,7 +157,7 @@ describe("read model of money", () => {
       const { items } = await get<Page<Appraisal>>(`/v1/facilities/${facility}/values`);
       expect(items[0]).to.include({ exitAssets: value.exitAssets, entryAssets: value.entryAssets });
       expect(items[0]!.classes[0]!.exitPriceWad).to.equal(value.classes[0]!.exitPriceWad);
-      expect(items.map(({ exitAssets }) => exitAssets !== null)).to.deep.equal([true, true, false]);
+      expect(items.map(({ exitAssets }) => exitAssets !== null)).to.deep.equal([true, true]);
       const before = await get<Page<Appraisal>>(`/v1/facilities/${facility}/values?before=${items[0]!.blockNumber}`);
       expect(before.items).to.deep.equal(items.slice(1));
     });
@@ -261,15 +252,12 @@ describe("read model of money", () => {
       expect(position!.xirrBps).to.equal(null); // it is too young
     });
 
-    it("has its vault shares and its loans in its portfolio", async () => {
-      const { saver, lender } = world.cast;
+    it("has its loans in its portfolio, and nothing of a vault", async () => {
+      const { lender } = world.cast;
       const portfolioOf = async (wallet: Wallet) =>
         (await getAs<Portfolio>(wallet, `/v1/accounts/${wallet.address}/portfolio`)).body;
-      const saved = await portfolioOf(saver);
-      const worth = String(await contracts.vault.convertToAssets(await contracts.vault.balanceOf(saver.address)));
-      expect(saved.vault).to.include({ valueAssets: worth, queuedShares: "0" });
-      expect(saved.wealth[0]).to.include({ vaultAssets: worth, netAssets: worth });
       const lent = await portfolioOf(lender);
+      expect(lent.vault).to.equal(null);
       const { totalSupplyAssets } = await contracts.markets.market(lent.loans[0]!.marketId);
       expect(lent.wealth[0]).to.include({ lentAssets: String(totalSupplyAssets), marketInterestAssets: "0" });
     });
@@ -308,6 +296,7 @@ describe("read model of money", () => {
       const sold = items.find(({ kind }) => kind === "Sold")!;
       const [sums] = body.totals;
       expect(sums).to.include({ basisAssets: sold.basisAssets, gainAssets: sold.gainAssets });
+      expect(sums).to.not.have.property("vaultGainAssets");
       expect(BigInt(sums!.proceedsAssets) - BigInt(sums!.basisAssets)).to.equal(BigInt(sums!.gainAssets));
       expect(BigInt(sums!.interestAssets)).to.equal(total(items.map(({ incomeAssets }) => incomeAssets)));
       const csv = await getAs<string>(seller, `/v1/accounts/${seller.address}/flows?year=${year}&format=csv`);
@@ -334,109 +323,6 @@ describe("read model of money", () => {
         expect((await fetch(program.apiUrl + url)).status, path).to.equal(401);
         expect((await getAs(buyer, url)).status, path).to.equal(403);
         expect((await getAs(world.cast.auditor, url)).status, path).to.equal(200);
-      }
-    });
-  });
-
-  describe("the vault", () => {
-    it("has its price of each day stored, for a node that forgets its states", async () => {
-      const store = await openStoreIn(join(world.folder, "vault"));
-      try {
-        const { number, hash, timestamp } = (await world.provider.getBlock("latest"))!;
-        const head = { number: BigInt(number), hash: hash as Hex, time: BigInt(timestamp) };
-        await insertBlocks(store.db, [head]);
-        const options = { db: store.db, view: viewsOf(store) };
-        await openVaultPrices({ ...options, contractsAfter: () => contracts }).storeNew();
-        const forgetful = openVaultPrices({ ...options, contractsAfter: () => silentContracts });
-        const { exitWad } = await get<Vault>("/v1/vault");
-        expect(await forgetful.before(head.time + DAY_SEC)).to.deep.equal({ at: head.time, exitWad: BigInt(exitWad) });
-        expect(await forgetful.before(head.time - 1n)).to.equal(undefined);
-        expect(await forgetful.before(head.time + 4n * DAY_SEC)).to.equal(undefined);
-      } finally {
-        await store.close();
-      }
-    });
-
-    it("lists its daily prices with their gaps, and no more of them after five years", async () => {
-      const store = await openStoreIn(join(world.folder, "vault-over-years"));
-      try {
-        const options = { db: store.db, view: viewsOf(store), contractsAfter: () => silentContracts };
-        const { listUntil } = openVaultPrices(options);
-        const atNoon = (day: number) => BigInt(day) * DAY_SEC + DAY_SEC / 2n;
-        expect(await listUntil(atNoon(100))).to.deep.equal([]);
-        // The price is the day's number. Another vault has a price on every day, also before the first of this one.
-        await store.db.query(
-          `insert into vault_prices
-           select day, day * 86400::int8 + 43200, case when vault is null then day else 0 end, vault
-           from generate_series(90, 1925) day, (values (null), ($1)) vaults (vault)
-           where vault is not null or (day >= 100 and day <> 101 and day not between 1000 and 1030)`,
-          [facility],
-        );
-        expect(await listUntil(atNoon(103) - 1n)).to.deep.equal([
-          { at: String(atNoon(100)), exitWad: "100" },
-          { at: String(101n * DAY_SEC), exitWad: null, gap: "NotRecorded" },
-          { at: String(atNoon(102)), exitWad: "102" },
-          { at: String(103n * DAY_SEC), exitWad: null, gap: "NotRecorded" },
-        ]);
-        const counts = [279, 280, 1925].map(async (day) => (await listUntil(atNoon(day))).length);
-        expect(await Promise.all(counts)).to.deep.equal([180, 91, 166]);
-        const days = (await listUntil(atNoon(1925))).map(({ exitWad }) => exitWad);
-        expect([days[0], ...days.slice(81, 86), days.at(-1)].join()).to.equal("100,991,,,1031,1035,1915");
-      } finally {
-        await store.close();
-      }
-    });
-
-    it("keeps why a day has no price, until that day has one", async () => {
-      const store = await openStoreIn(join(world.folder, "vault-with-gaps"));
-      try {
-        const nowAt = BigInt((await world.provider.getBlock("latest"))!.timestamp);
-        const dayAt = nowAt - (nowAt % DAY_SEC);
-        const withoutShares = new Proxy(contracts.vault, {
-          get: (vault, name): unknown =>
-            name === "totalSupply" ? () => Promise.resolve(0n) : Reflect.get(vault, name),
-        });
-        const empty = { ...contracts, vault: withoutShares };
-        // A value is good at any earlier time, and out of date after a week.
-        const turns = [
-          [-72n, contracts],
-          [-48n, empty],
-          [-47n, contracts],
-          [-24n, empty],
-          [0n, silentContracts],
-          [168n, contracts],
-        ] as const;
-        let asked = contracts;
-        const prices = openVaultPrices({ db: store.db, view: viewsOf(store), contractsAfter: () => asked });
-        for (const [place, [hourCount, answering]] of turns.entries()) {
-          const time = dayAt + hourCount * 3_600n;
-          await insertBlocks(store.db, [{ number: BigInt(place + 1), hash: toBeHex(time, 32) as Hex, time }]);
-          asked = answering;
-          await prices.storeNew();
-        }
-        const gaps = (await prices.listUntil(dayAt + 7n * DAY_SEC)).map(({ gap = "-" }) => gap);
-        expect([...gaps.slice(0, 4), gaps.at(-1)].join(" ")).to.equal("- - Empty NotRecorded NoValue");
-        expect((await prices.before(dayAt))!.at).to.equal(dayAt - 47n * 3_600n);
-      } finally {
-        await store.close();
-      }
-    });
-
-    it("replaces a day's price whose block a re-org has replaced", async () => {
-      const store = await openStoreIn(join(world.folder, "vault-after-a-reorg"));
-      try {
-        const prices = openVaultPrices({ db: store.db, view: viewsOf(store), contractsAfter: () => contracts });
-        const { timestamp } = (await world.provider.getBlock("latest"))!;
-        for (const time of [BigInt(timestamp), BigInt(timestamp) + 12n]) {
-          await forgetAbove(store.db, 0n);
-          await insertBlocks(store.db, [{ number: 1n, hash: toBeHex(time, 32) as Hex, time }]);
-          await prices.storeNew();
-        }
-        expect((await store.db.query("select price_at at from vault_prices")).rows).to.deep.equal([
-          { at: BigInt(timestamp) + 12n },
-        ]);
-      } finally {
-        await store.close();
       }
     });
   });

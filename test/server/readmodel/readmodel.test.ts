@@ -220,12 +220,11 @@ describe("read model", () => {
         modules: {
           unsafeFacilities: "open",
           lending: "open",
-          vault: "open",
           spot: "open",
           auctions: "open",
           power: "open",
         },
-        usedModules: ["lending", "vault"],
+        usedModules: ["lending"],
       });
       expect(await get<api.Ready>("/ready")).to.include({ status: "ready", lastEpoch: String(epochs[3]) });
     });

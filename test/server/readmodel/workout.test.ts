@@ -24,7 +24,6 @@ import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
 import { formatAssets } from "../../../server/protocol/units.ts";
 import type { Facility, Summary } from "../../../server/schemas/api.ts";
-import type { Vault } from "../../../server/schemas/exchange.ts";
 import type { HistoryEvent } from "../../../server/schemas/history.ts";
 import type { FacilityValue, LotValue, SeniorFees } from "../../../server/schemas/values.ts";
 import type { LotAuction } from "../../../server/schemas/workout.ts";
@@ -222,27 +221,12 @@ describe("deals in trouble, as holders see them", () => {
       expect(netAssets).to.be.closeTo(Number(parts.lotExitAssets), Number(USD / 100n));
     });
 
-    it("shows the class whose draws the vault's redemptions wait for", async () => {
-      const { vault, valuation } = as(world.cast.admin);
-      const { address, classTokens, draw } = await createLoan();
-      await sendAppraisal(valuation, purchase, [1n, 2n]);
-      await sendAppraisal(valuation, address, []);
-      await send(vault.list(address, 0, 1_000n * USD));
-      const undrawn = async () => (await get<Vault>("vault")).undrawnClassTokens;
-      expect(await undrawn()).to.deep.equal([]);
-      await send(vault.subscribe(classTokens[0]!, USD));
-      expect(await undrawn()).to.deep.equal([classTokens[0]]);
-      await draw();
-      expect(await undrawn()).to.deep.equal([]);
-    });
-
     it("names the cause of rent in doubt, and the class that has no price for it", async () => {
       const { valuation, leases } = as(world.cast.admin);
       expect(await shown(purchase)).to.deep.include({
         ownership: "purchase",
         borrower: null,
         hasWorkout: true,
-        ruleCautions: [],
       });
       expect(await told("RentInDoubt", purchase)).to.equal("");
       const { lessee } = await leases.standing(1);
@@ -262,18 +246,6 @@ describe("deals in trouble, as holders see them", () => {
       );
       await send(valuation.rate(lessee, { asOfAt: await now(), maxAgeSec: 400 * DAY_SEC, lesseeBucket }));
       expect(await told("RentInDoubt", purchase)).to.equal("");
-    });
-
-    it("shows the vault's suspension, and tells its holders while it lasts", async () => {
-      const { admin, saver, auditor } = world.cast;
-      const { vault } = as(admin);
-      await send(vault.suspend());
-      expect((await get<Vault>("vault")).suspendedUntilAt).to.equal(String(await vault.suspendedUntilAt()));
-      expect(await told("VaultSuspended", purchase, saver.address)).to.match(/^warning: .* USD vault until 2026-01-08/);
-      expect(await told("VaultSuspended", purchase, auditor.address)).to.equal("");
-      await skipDays(3);
-      expect((await get<Vault>("vault")).suspendedUntilAt).to.equal(null);
-      expect(await told("VaultSuspended", purchase, saver.address)).to.equal("");
     });
   });
 

@@ -26,7 +26,7 @@ describe("a portal's deployment beside the user's file", () => {
     JSON.parse(JSON.stringify(OWN).replace(/0x\w+/g, (hex) => hex.toLowerCase())) as object,
     /^$/,
   );
-  check("fails with another contract", naming({ vault: at("other") }), /^fail: .* for the contract vault$/);
+  check("fails with another contract", naming({ gate: at("other") }), /^fail: .* for the contract gate$/);
   for (const changes of [{ address: at("other") }, { asset: at("other") }, { assetDecimalCount: 6 }])
     check(
       `fails with another ${Object.keys(changes)[0]} of a vault`,
@@ -54,8 +54,8 @@ describe("a portal's deployment beside the user's file", () => {
   check("fails if that replaced another one", replacing("other"), /^fail: .* faults$/, older);
   check(
     "excuses no other contract by that",
-    { ...replacing("faults"), ...naming({ faults: at("newFaults"), vault: at("other") }) },
-    /^fail: .* for the contract vault\nwarn: .* in the contract faults$/,
+    { ...replacing("faults"), ...naming({ faults: at("newFaults"), gate: at("other") }) },
+    /^fail: .* for the contract gate\nwarn: .* in the contract faults$/,
     older,
   );
   const adding = (count: number) => ({
@@ -111,11 +111,6 @@ describe("the line of a keeper", () => {
   );
   check("believes the chain that its gas is spent", { gasHourCount: 0 }, /^fail: .* gas key/);
   check("believes the chain that it has gas again", { ...running({ obstacle: "gas" }), gasHourCount: 1 }, OK);
-  check(
-    "is unchecked if it does not list its facilities",
-    running({ facilities: undefined }),
-    /^warn: not checked whether a keeper serves the facility 0x\w+, because the keeper/,
-  );
   check("believes the keeper if the gas was not read", running({ obstacle: "gas" }), /^fail: .* gas key/);
 
   const lacking = running({ facilities: [] });

@@ -33,10 +33,6 @@ describe("the check that a keeper serves each facility", () => {
     expect(await check()).to.equal("ok runs 9.9.9, and finishes its turns");
   });
 
-  it("calls an older keeper unchecked, and not ok", async () => {
-    expect(await check()).to.match(/^warn not checked whether a keeper serves .*does not list its facilities$/);
-  });
-
   it("asks several keepers, and does not blame the one that runs for the one that is silent", async () => {
     network.keeperProbe.facilities = [];
     const probe = () => ({ ...network.keeperProbe, facilities: [world.facility] });
