@@ -34,7 +34,7 @@ export interface BenchOptions {
   /** For `scale`: the sizes of the fleets, and the oracles' grace. */
   gpus?: number[];
   graceSec?: number;
-  /** For `scale`: the version or commit that two of the four oracles run. For `tabs`: the one to compare with. */
+  /** For `tabs`: the version or commit to compare with. */
   beside?: string;
   /** For `age`, `month` and `years`: the number of lots. */
   lots?: number;

@@ -169,7 +169,8 @@ async function visitFigures(builds: readonly Served[], log: Log): Promise<Figure
 /** Counts one turn of the clock, beginning in its middle, and extrapolates a day. */
 async function idleFigure(served: Served, log: Log): Promise<Figure> {
   const { job, node } = served;
-  const paths = ["/", facilityPathOf(served), "/markets", "/vault", "/trade"];
+  const [facility, market] = [facilityPathOf(served), job.world.deployment.facilities[0]!.markets[0]!];
+  const paths = ["/", facility, "/markets", `/markets/${market.id}`, `${facility}?tranche=0#orders`];
   const pages: Page[] = [];
   let answers: { path: string; block: string }[] = [];
   for (const path of paths) {

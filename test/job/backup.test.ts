@@ -66,7 +66,7 @@ describe("rackbond backup", function () {
     cpSync(at("files"), at("data/files"), { recursive: true });
     await run(
       "data",
-      "invest order --class 0 --side sell --shares 100 --price 99 --accrued 5 --days 7 --out order.json",
+      "invest order --class 0 --side sell --shares 100 --total-price 99 --accrued 5 --days 7 --out order.json",
     );
     answers = await answersOf("data", readFileSync(at("order.json"), "utf8"));
     await sign("data", 7n);

@@ -163,19 +163,17 @@ describe("the main job at today's date", function () {
       expect(faults.filter((text) => !text.includes("connection to a rented host is simulated"))).to.deep.equal([]);
     });
 
-    it("has the keeper test the covenants and serve the vault every hour, once it has caught up", async () => {
+    it("has the keeper test the covenants every hour, once it has caught up", async () => {
       const { cast, deployment } = job.world;
       const { registry } = contractsOf(cast.operator.connect(job.provider));
-      const { vault, facility } = contractsOf(cast.saver.connect(job.provider));
+      const { facility } = job.program.contracts;
       const stateAfterAnHour = async () => {
         wallAt += HOUR_SEC;
         await job.passHour();
         return FACILITY_STATES[Number(await facility(deployment.facilities[0]!.address).state())];
       };
-      await send(vault.requestRedeem(10n ** 12n, cast.saver.address, cast.saver.address));
       await stateAfterAnHour();
       expect(await stateAfterAnHour()).to.equal("Performing");
-      expect(await vault.pendingShares()).to.equal(0n);
       const { siteId: homeId } = await registry.lot(2);
       await send(registry.registerSite("0x4652", id("abroad")));
       await send(registry.moveLot(2, await registry.siteCount()));
@@ -208,12 +206,12 @@ describe("the main job at today's date", function () {
 
     it("lets its holders leave out a step that a contract refuses", async () => {
       const { world, fleet, provider } = job;
-      const { vault } = contractsOf(world.cast.offices.LIMITER.connect(provider));
-      await send(vault.lowerCap(world.deployment.facilities[0]!.address, 0));
+      // The buyer of the trade is not known to the gate.
+      const changed = { ...world, cast: { ...world.cast, saver: world.cast.keeper } };
       const left: string[] = [];
-      await actorsOf(world, fleet, provider, (subject) => left.push(subject)).afterPayment(0);
+      await actorsOf(changed, fleet, provider, (subject) => left.push(subject)).afterPayment(0);
       expect(left).to.include("a holder's trade");
-      const strict = actorsOf(world, fleet, provider).afterPayment(0);
+      const strict = actorsOf(changed, fleet, provider).afterPayment(0);
       expect(await strict.catch((error: unknown) => error)).to.be.an("error");
     });
 

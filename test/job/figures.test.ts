@@ -266,7 +266,7 @@ describe("a figure that is shown in several places", function () {
     await page.route("**/v1/currencies", (asked) => asked.fulfill({ json: { items, next: null } }));
     const tabs = ["overview", "payments", "collateral"].map((tab) => `/facilities/${stage.performing}#/${tab}`);
     const faults = [];
-    for (const path of ["/", ...tabs, "/portfolio", "/vault", "/markets", "/audit/reserves"]) {
+    for (const path of ["/", ...tabs, "/portfolio", "/markets", "/audit/reserves"]) {
       await open(path);
       await page.getByText(/€\d/).first().waitFor({ state: "attached" });
       if (path === "/portfolio") await page.getByText("The yield is on your investments").waitFor();

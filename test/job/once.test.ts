@@ -84,8 +84,8 @@ describe("npm start -- --once", function () {
     expect(held).to.equal(fees + claimable + reserve + collections);
   });
 
-  it("lets an investor sell to the vault after the date", () => {
-    expect(outcome.stdout).to.include("investor sells senior shares");
+  it("lets an investor sell to a saver after the date", () => {
+    expect(outcome.stdout).to.match(/investor sells senior shares of \S+ to a saver for/);
   });
 
   it("pays every step of the date in full, and reports no arrears", async () => {

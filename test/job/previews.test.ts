@@ -144,14 +144,7 @@ describe("Commands played to their end", () => {
       });
 
       if (perDollar === 1)
-        it("the vault, and a bond", async () => {
-          await w.gate.listHolder(w.addresses.vault, true);
-          const vault = await w.ethers.getContractAt("IncomeVault", w.addresses.vault);
-          if (await vault.isPaused()) await vault.resume();
-          await expectMoved(w.bob, "invest deposit --amount 250000", "paidAssets", -1);
-          await w.done(w.bob, "invest redeem");
-          await wait(1);
-          await expectMoved(w.bob, "invest take", "gotAssets", 1);
+        it("a bond", async () => {
           await w.done(w.operator, "operator unbond --lot 1");
           await wait(40);
           await expectMoved(w.operator, "operator unbond --lot 1", "assets", 1);

@@ -11,7 +11,6 @@ import { planApproval, requestOf } from "../../server/actions/sponsor/approval.t
 import { clausesOf } from "../../server/actions/sponsor/callWords.ts";
 import { listedDocuments } from "../../server/actions/sponsor/documents.ts";
 import { differencesOf, dossierOf, lettingsOf } from "../../server/actions/sponsor/dossier.ts";
-import { dealOn, demandTerms, ownerWarnings } from "../../server/actions/sponsor/platform.ts";
 import { apiAt } from "../../server/base/apiClient.ts";
 import { codeOf } from "../../server/base/failure.ts";
 import { readDeployment } from "../../server/cli/commandContext.ts";
@@ -237,21 +236,6 @@ describe("the sponsor's way", function () {
     expect(await show())
       .to.contain("11,984.50 tUSD drawn")
       .and.contain("35,953.50 tUSD drawn");
-  });
-
-  it("takes a purchase as undeclared, and refuses a loan, if the contracts are from before 0.4.0", async () => {
-    const issuer = await issuerContext();
-    const { addresses } = issuer.deployment;
-    // The gate lacks the view by which a vault of 0.4.0 is known.
-    const older = { ...issuer, contracts: contractsAt({ ...addresses, vault: addresses.gate }, job.provider) };
-    const dealOf = (ownership?: string) => {
-      writeDeal({}, { ownership });
-      return dealOn(older, readFileSync(join(folder, "own.json"), "utf8"));
-    };
-    const deal = await dealOf("purchase");
-    expect(deal).to.deep.equal(await dealOf());
-    expect((await ownerWarnings(older, deal))[0]!.en).to.contain("before version 0.4.0");
-    expect(await demandTerms(older, await dealOf("loan")).catch(codeOf)).to.equal("Deploy_OlderContracts");
   });
 
   it("tells a sponsor why the demo declines its deal", async () => {

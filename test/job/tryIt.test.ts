@@ -5,7 +5,6 @@ import type { Page } from "playwright-core";
 
 import { scaledMs } from "../../server/base/timeLimit.ts";
 import { amountText } from "../../web/format.ts";
-import { headAt } from "../../world/blockTime.ts";
 import { borrow, figureOf, leaseNewLot, numberOf } from "../e2e/borrowing.ts";
 import { CHROMIUM, startStage, type Newcomer, type Stage } from "../e2e/stage.ts";
 import { confirm, confirmAll } from "../e2e/visiting.ts";
@@ -50,7 +49,7 @@ describe('a newcomer who presses "Try it"', function () {
   const contracts = () => stage.job.program.contracts;
   const balance = () => contracts().classToken(stage.job.world.deployment.addresses.asset).balanceOf(visitor.account);
 
-  it("as investor reads a prospectus, subscribes, and gets money into the vault and out again", async () => {
+  it("as investor reads a prospectus and subscribes", async () => {
     await tryAs("investor");
     await step("Subscribe to a facility that raises");
     await page.getByText("Prospectus, sponsor and addresses").click();
@@ -60,19 +59,7 @@ describe('a newcomer who presses "Try it"', function () {
     await act("Review subscription");
     const senior = contracts().classToken(await contracts().facility(stage.raising).classToken(0));
     expect(await senior.balanceOf(visitor.account)).to.equal(10_000n * UNITS);
-
-    await stage.job.program.keep(BigInt(await headAt(stage.job.provider)));
-    await step("Deposit in the vault");
-    await page.getByRole("textbox", { name: "Amount" }).fill("5000");
-    await act("Deposit");
-    await page.getByRole("radiogroup").getByText("Redeem", { exact: true }).click();
-    await page.getByRole("textbox", { name: "Shares" }).fill("1000");
-    await act("Request redemption");
-    expect(await balance()).to.equal(985_000n * UNITS);
-    await stage.passHours(2);
-    await stage.answer();
-    await act("Claim");
-    expect(await balance()).to.be.above(985_000n * UNITS);
+    expect(await balance()).to.equal(990_000n * UNITS);
   });
 
   it("as operator registers a lot, leases it, and has it financed", async () => {

@@ -5,6 +5,7 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
+import { processMark } from "../../server/base/lock.ts";
 import { DEAL } from "../../world/catalogue.ts";
 import { takeFolder } from "../../world/folder.ts";
 import { readOptions } from "../../world/options.ts";
@@ -161,22 +162,22 @@ describe("command line of a run", () => {
     it("belongs to one run at a time, and is taken over if its owner has died", () => {
       const path = join(folder, "data");
       mkdirSync(path);
-      writeFileSync(join(path, "owner.pid"), "1");
+      writeFileSync(join(path, "owner.lock"), processMark(process.ppid)!);
       expect(() => takeFolder(path)).to.throw(
-        `${path} is in use by process 1; stop it, or choose another folder with --data`,
+        `${path} is in use by process ${process.ppid}; stop it, or choose another folder with --data`,
       );
-      for (const owner of ["4194305", "x", "-5", ""]) {
-        writeFileSync(join(path, "owner.pid"), owner);
+      for (const owner of ["4194305@1", "x", "-5", ""]) {
+        writeFileSync(join(path, "owner.lock"), owner);
         const taken = takeFolder(path);
         expect(taken.path).to.equal(path);
         taken.release();
-        expect([existsSync(path), existsSync(join(path, "owner.pid"))]).to.deep.equal([true, false]);
+        expect([existsSync(path), existsSync(join(path, "owner.lock"))]).to.deep.equal([true, false]);
       }
     });
 
     it("is removed at the end if it was temporary; a process that reuses a dead chain's id is left alone", async () => {
       const dead = mkdtempSync(join(tmpdir(), "rackbond-run-"));
-      writeFileSync(join(dead, "owner.pid"), "4194305");
+      writeFileSync(join(dead, "owner.lock"), "4194305@1");
       const other = spawn(process.execPath, ["-e", "setTimeout(() => {}, 60_000)"], { stdio: "ignore" });
       writeFileSync(join(dead, "chain.run.json"), JSON.stringify({ pid: other.pid, url: "" }));
       const taken = takeFolder(undefined);

@@ -36,7 +36,7 @@ describe("the queue of tests", () => {
     const release = (...args: string[]) =>
       spawnSync(process.execPath, ["scripts/release.ts", "--list", ...args], { encoding: "utf8" });
     expect(release("life", "e2e").stdout).to.equal(
-      "life\n  test/job/life.test.ts\n  test/job/redemptions.test.ts\n  test/job/repairYear.test.ts\ne2e\n  npm run e2e\n",
+      "life\n  test/job/life.test.ts\n  test/job/repairYear.test.ts\ne2e\n  npm run e2e\n",
     );
     expect(release("proof")).to.include({ status: 1, stdout: "" }).and.property("stderr").contains("proofs, ");
   });

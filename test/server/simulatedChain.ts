@@ -1,7 +1,6 @@
 import { type Transaction, getBytes, keccak256, toUtf8Bytes } from "ethers";
 
-import type { ContractName } from "../../server/protocol/contracts.ts";
-import { INTERFACES } from "../../server/protocol/contracts.ts";
+import { INTERFACES, type CurrentContract } from "../../server/protocol/contracts.ts";
 
 // A chain in memory, as a node shows it by JSON-RPC: blocks with events and transactions. Tests mine its blocks.
 
@@ -35,7 +34,7 @@ export interface SimulatedChain {
 }
 
 /** An event of one of our contracts, as a log. */
-export function eventLog(address: string, contract: ContractName, name: string, args: unknown[]): SimulatedLog {
+export function eventLog(address: string, contract: CurrentContract, name: string, args: unknown[]): SimulatedLog {
   const event = INTERFACES[contract] as unknown as {
     encodeEventLog(name: string, args: unknown[]): Omit<SimulatedLog, "address">;
   };

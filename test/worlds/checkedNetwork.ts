@@ -83,7 +83,7 @@ export async function openCheckedNetwork({
   publish(firms.map(({ card }) => card));
   await probe();
 
-  const keeperProbe: KeeperProbe = { ...service, gasAddress: cast.keeper.address, obstacle: null };
+  const keeperProbe: KeeperProbe = { ...service, gasAddress: cast.keeper.address, obstacle: null, facilities: [] };
   await setBalance(cast.keeper.address, "100");
   const keeper = buildKeeperListener({ config: testConfig(), probe: () => keeperProbe } as never);
   const keeperUrl = await keeper.listen(LOOPBACK);

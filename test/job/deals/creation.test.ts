@@ -52,10 +52,9 @@ describe("The calls of a deal", () => {
     }
   });
 
-  it("need a newer function of the factory only for debt terms, which they never leave out", () => {
+  it("never leave debt terms out", () => {
     expect(callOf("xai-2026").name).to.equal("createWithTerms");
-    expect(callOf("xai-2026", { isOlderFactory: true }).name).to.equal("create");
-    expect(callOf("ddtl-floating", { isOlderFactory: true }).name).to.equal("createWithDebtTerms");
+    expect(callOf("ddtl-floating").name).to.equal("createWithDebtTerms");
   });
 
   it("have their amounts in the decimals of the token, whatever the deal assumed", () => {

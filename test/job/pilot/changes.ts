@@ -3,10 +3,7 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
-import { buildOf } from "../../../scripts/compat/older.ts";
 import { freePort } from "../../../server/base/freePort.ts";
-import { setMark } from "../../../server/store/queries.ts";
-import { openStore } from "../../../server/store/store.ts";
 import { until } from "../../../world/until.ts";
 import { firstFirms } from "./launch.ts";
 import { ETHER, GPU_COUNT, PATIENT, type Firm, type Pilot } from "./network.ts";
@@ -15,64 +12,20 @@ import { listUnexpected } from "./warnings.ts";
 // The network changes while it runs, and breaks. Three of four oracles make a report, so with one stopped, a report
 // shows that each of the others works.
 
-/** Version 0.7.0, the last one without cards. */
-const OLDER = "00c3d268";
-
-/** Its first build blocks this process, and thus the parties' nodes, for minutes. */
-export const buildOlder = () => buildOf(OLDER);
-
 export const lastFirms = ({ platform, newFirm, firmB, firmC }: Pilot) => [platform, newFirm, firmB, firmC];
 
-/** Gives a stopped oracle's deployment file and database another id, because 0.7.0 refuses one with `v2-`. */
-async function renameDeployment(firm: Firm, id: string): Promise<void> {
-  const deployment = JSON.parse(firm.read("oracle/deployment.json")) as object;
-  writeFileSync(join(firm.folder, "oracle/deployment.json"), JSON.stringify({ ...deployment, id }));
-  const store = await openStore({ dataDir: join(firm.folder, "oracle/data") });
-  try {
-    await setMark(store.db, "deployment", id);
-  } finally {
-    await store.close();
-  }
-}
-
-/** Makes a stopped oracle's database as 0.7.0 would have it, which refuses a later migration. */
-async function undoMigrations(firm: Firm): Promise<void> {
-  const store = await openStore({ dataDir: join(firm.folder, "oracle/data") });
-  try {
-    await store.db.query("drop table lot_records, gpu_months, gpu_records");
-    await store.db.query("alter table vault_prices drop column gap");
-    await store.db.query("delete from schema_migrations where number >= 23");
-  } finally {
-    await store.close();
-  }
-}
-
-/** Runs a firm's oracle as 0.7.0, which has the folder's settings in its environment. */
-async function startOlder(firm: Firm, peers: readonly Firm[]): Promise<void> {
-  const { all, oracle } = JSON.parse(firm.read("oracle/settings.json")) as Record<string, Record<string, string>>;
-  const bySigner = peers.toSorted((a, b) => (BigInt(a.card().reportAddress) < BigInt(b.card().reportAddress) ? -1 : 1));
-  const program = join(buildOlder(), "packages/rackbond/program.ts");
-  const RACKBOND_PEERS = bySigner.map(({ peerUrl }) => peerUrl).join();
-  const variables = { ...all, ...oracle, RACKBOND_PRIVATE_PEERS: undefined, RACKBOND_PEERS };
-  await firm.serve("older", `env -C oracle '${process.execPath}' '${program}' oracle`, variables);
-}
-
-export async function runBesideOlder(pilot: Pilot): Promise<void> {
-  const { firmB, firmC, secondHost, host } = pilot;
+export async function backUpAndStopHost(pilot: Pilot): Promise<void> {
+  const { firmB, secondHost, host } = pilot;
   expect(await firmB.runCron("backup/oracle")).to.equal("");
   await secondHost.stop("agent");
-  await firmC.stop("oracle");
-  await renameDeployment(firmC, pilot.deployment().id.slice("v2-".length));
-  await undoMigrations(firmC);
-  await startOlder(firmC, firstFirms(pilot));
   expect(await pilot.passHour([host])).to.equal(GPU_COUNT);
   const { hasFailed, text } = await pilot.status();
   expect(hasFailed, text).to.equal(false);
 }
 
-/** Firm B loses its database and files, and is away for an hour, which the oracle of 0.7.0 must therefore sign. */
+/** Firm B loses its database and files, and is away for an hour. */
 export async function restoreBackup(pilot: Pilot): Promise<void> {
-  const { firmB, firmC, host } = pilot;
+  const { firmB, host } = pilot;
   await firmB.stop("oracle");
   const data = join(firmB.folder, "oracle/data");
   for (const name of readdirSync(data).filter((one) => !one.startsWith("report.mark")))
@@ -80,9 +33,6 @@ export async function restoreBackup(pilot: Pilot): Promise<void> {
   expect(await pilot.passHour([host])).to.equal(GPU_COUNT);
   expect(await firmB.follow("restore")).to.match(/The backup in backup\/oracle is from .* ago/);
   await firmB.start("oracle");
-  await firmC.stop("older");
-  await renameDeployment(firmC, pilot.deployment().id);
-  await firmC.start("oracle");
 }
 
 /** The deployer rebuilds the list, which these firms copy. Returns the file that appoints new signers, if there are any. */

@@ -29,7 +29,6 @@ describe("a pilot of separate firms, as its guide says", function () {
   let isDone = false;
 
   before(async () => {
-    changes.buildOlder();
     folder = mkdtempSync(join(tmpdir(), "rackbond-pilot-"));
     chmodSync(folder, 0o755); // under root, PostgreSQL runs as another user
     pilot = await openPilot(folder, [join(modules(), ".bin"), PATH].join(delimiter), closing);
@@ -63,7 +62,7 @@ describe("a pilot of separate firms, as its guide says", function () {
     await noticeFaults(pilot, (watcher = await openWatcher(pilot))));
   it("registers a lot in the portal", () => portal.registerInPortal(pilot));
   it("shows a healthy host as reporting", () => portal.showHealthyHosts(pilot));
-  it("reports with an oracle of 0.7.0 beside three new ones", () => changes.runBesideOlder(pilot));
+  it("reports without a stopped host, after a firm's backup", () => changes.backUpAndStopHost(pilot));
   it("reports while a firm restores its backup", () => changes.restoreBackup(pilot));
   it("shows a stopped host as missing", () => portal.showMissingHost(pilot));
   it("saves the platform's oracle and API by the crontab", () => loss.saveAll(pilot));
@@ -89,8 +88,7 @@ describe("a pilot of separate firms, as its guide says", function () {
     expect(logs.length).to.be.above(10);
     const logsWith = (text: string) => logs.filter((log) => readFileSync(log, "utf8").includes(text));
     expect(logsWith(PROVIDER_KEY)).to.deep.equal([]);
-    // Only the oracle of 0.7.0 takes another's report for a failure.
-    expect(logsWith("Outbox_DoneElsewhere").filter((log) => !log.endsWith(".older.log"))).to.deep.equal([]);
+    expect(logsWith("Outbox_DoneElsewhere")).to.deep.equal([]);
     isDone = true;
   });
 });

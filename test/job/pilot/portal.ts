@@ -61,7 +61,7 @@ export async function registerInPortal(pilot: Pilot): Promise<void> {
     await page.getByRole("button", { name: "Register lot", exact: true }).click();
     await confirmClosing(page);
     expect(await page.getByTestId("enrolled").getAttribute("data-lot")).to.equal("2");
-    await page.goto("/operator/agent?lot=2");
+    await page.goto("/operator/register?lot=2#agent");
     const file = page.getByLabel("Environment file");
     await file.getByText(pilot.firmA.url).waitFor();
     shown = await file.innerText();
