@@ -1,9 +1,9 @@
 import { expect } from "chai";
 
 import type { Held } from "../../server/actions/shares/prospects.ts";
-import { divideLoss, findLossOn } from "../../server/model/buying.ts";
+import { findLossOn } from "../../server/model/buying.ts";
 import { PRICE_SCALE } from "../../server/model/market.ts";
-import { DAY_SEC, YEAR_SEC } from "../../server/protocol/seconds.ts";
+import { DAY_SEC } from "../../server/protocol/seconds.ts";
 import { identityAnchor } from "../../server/protocol/telemetry/identity.ts";
 import { emptyMeter } from "../../server/protocol/telemetry/meter.ts";
 import { WAD } from "../../server/protocol/units.ts";
@@ -301,7 +301,7 @@ describe("the figures that a page draws", function () {
     checkOlder(
       "count a holding in an older vault, and say how to take it out",
       {},
-      "| Income vault | 80 shares (V), 10 in the queue | Take this money out with the command “rackbond exit”",
+      "| Income vault | 80 shares (V), 10 in the queue | Take this money out with the command “rackbond exit redeem”",
       "| 96.00 | 100.00 | 1.2500 a share |",
       "less debt, which is 940.00 | 950.00 |",
       "| Net value, with cash | 957.00 |",
@@ -364,6 +364,19 @@ describe("the figures that a page draws", function () {
       "out of date | The value below is that of Dec 23, 2026",
     );
   });
+
+  // Four GPUs on two hosts. The record has the first ten hours of 1970.
+  function describeService(changes: Changes) {
+    const lives = (changes["lives"] ?? ["wwwdddddww", "wwwwwwwdww", "wwwwwwwwwh", "wwwwwwwwww"]) as string[];
+    const { gpus, gaps, growth } = addUp(lives);
+    const placed = placeGpus(gpus, []);
+    const summary = summarise(placed, { ...emptyMeter(4n), ...growth, availableGpuSec: 3_600n }, 1);
+    const unknown = gaps.map((gap) => ({ ...gap, month: "1970-01", isPending: false }));
+    const record = { ...describeRecord(1n, { fromEpoch: 0, toEpoch: 9 }, unknown, summary), ...changes["record"] };
+    const gpu = { ...listRows(placed[0]!, gaps, [])[0], ...changes["gpu"] };
+    const period = { fromAt: 3 * DAY_SEC, untilAt: 13 * DAY_SEC };
+    return { props: { record, gpu, period, lot: { commissionedAt: "0" }, otherLots: changes["otherLots"] } };
+  }
 
   describe("in red", () => {
     const listRed = (name: string, { props, answers }: { props: object; answers?: KeptAnswers }) =>

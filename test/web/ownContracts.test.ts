@@ -11,14 +11,13 @@ import { rightIdOf } from "../../server/protocol/compute/rights.ts";
 import { INTERFACES } from "../../server/protocol/contracts.ts";
 import { marketId } from "../../server/protocol/marketId.ts";
 import type { Advance } from "../../server/schemas/operators.ts";
-import { DEPLOYMENT, HOUR, LACKING, MARKET, NOW, argumentsOf, at, by, casesOf, scripted } from "../worlds/scripted.ts";
+import { HOUR, LACKING, MARKET, NOW, OLDER_DEPLOYMENT, argumentsOf, at, by, casesOf } from "../worlds/scripted.ts";
 
 const FOREIGN = "Action_ForeignContract";
 const YEN = { code: "JPY", address: at("yenVault"), asset: at("yen") };
 
 // The deployment lacks the facility "newer". The stranger's contracts answer as true ones do.
 const USUAL = {
-  deployment: { ...DEPLOYMENT, vaults: [YEN] },
   "facilities.isFacility": by({ facility: true, newer: true }, false),
   "currencies.currencyOf": by({ yen: { code: "0x4a5059", decimalCount: 18n } }, { decimalCount: 0n }),
   "facility.asset": at("asset"),
@@ -48,7 +47,12 @@ describe("portal: addresses that the API names", () => {
     const accepts = (title: string, ...calls: Call[]) => run(`accepts ${title}`, { calls }, "");
     const refuses = (title: string, ...calls: Call[]) => run(`refuses ${title}`, { calls }, FOREIGN);
 
-    accepts("the deployment's contracts", ...["leases", "yenVault", "facility", "senior"].map(calling));
+    accepts("the deployment's contracts", ...["leases", "facility", "senior"].map(calling));
+    run(
+      "accepts the vaults of an older deployment",
+      { deployment: { ...OLDER_DEPLOYMENT, vaults: [YEN] }, calls: ["vault", "yenVault"].map(calling) },
+      "",
+    );
     accepts("a facility and a class that are newer than the deployment", calling("newer"), calling("newerClass"));
     accepts("an approval of any token for the exchange", moving("approve", "strangersToken", "exchange"));
     accepts("a payment in a listed token", moving("transfer", "yen", "operator"));

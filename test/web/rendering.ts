@@ -45,6 +45,7 @@ export async function buildPortal<Exports>(source: string): Promise<Exports & Dr
     configFile: false,
     root: ROOT,
     logLevel: "error",
+    define: { RACKBOND_VERSION: JSON.stringify("0.0.0") },
     plugins: [
       {
         name: "entry",

@@ -38,7 +38,8 @@ export const portfolioWords = withLabels({
     borrow: "Borrow",
     repay: "Repay",
     refund: "Take the refund",
-    leaveVault: "Take this money out with the command “rackbond exit”, or on the exit page (rackbond-exit.html).",
+    leaveVault:
+      "Take this money out with the command “rackbond exit redeem”, or on the exit page (rackbond-exit.html).",
     takeBack: "Take shares back",
     market: "Lending market",
     moneyLent: "Money lent",
@@ -114,7 +115,8 @@ export const portfolioWords = withLabels({
     borrow: "借入",
     repay: "返済",
     refund: "返金を受け取る",
-    leaveVault: "この資金は、コマンド「rackbond exit」または専用ページ（rackbond-exit.html）で引き出してください。",
+    leaveVault:
+      "この資金は、コマンド「rackbond exit redeem」または専用ページ（rackbond-exit.html）で引き出してください。",
     takeBack: "担保の引出",
     market: "レンディング市場",
     moneyLent: "貸出",

@@ -104,7 +104,7 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
     maintenanceLength: whole(inputs.maintenanceHours, HOUR_SEC),
     auctionGpus: whole(inputs.auctioned),
   });
-  const firstBond = terms && bondOf(terms, terms.gpus, 0n);
+  const firstBond = terms && bondOf(terms);
   const bond = unitsOr(inputs.bond, firstBond);
   const hosts = complete({
     at: inputs.bastion.value,
