@@ -24,7 +24,7 @@ import { runHere } from "../worlds/commands.ts";
 
 /** A contract without a key. It is the administrator and risk governance. */
 const MULTISIG = new Wallet(id("multisig")).address;
-const RATER = new Wallet(id("rater"));
+const COLLEAGUE = new Wallet(id("colleague"));
 /** Holds all other offices. */
 const OFFICER = new Wallet(id(`officer of process ${process.pid}`));
 
@@ -107,7 +107,8 @@ describe("governing by command", function () {
   before(async () => {
     stage = await startDeployStage();
     await once(node.listen(0, "127.0.0.1"), "listening");
-    for (const account of [DEPLOYER.address, OFFICER.address, RATER.address, MULTISIG]) await stage.fund(account, 1n);
+    for (const account of [DEPLOYER.address, OFFICER.address, COLLEAGUE.address, MULTISIG])
+      await stage.fund(account, 1n);
     await stage.provider.send("anvil_setCode", [MULTISIG, "0x00"]);
     await stage.provider.send("anvil_impersonateAccount", [MULTISIG]);
     const deployed = await run(DEPLOYER, deployArgs());
@@ -115,7 +116,7 @@ describe("governing by command", function () {
     const seats = Object.fromEntries(OFFICES.map((office) => [office, OFFICER.address]));
     writeFileSync(
       file("seats.json"),
-      JSON.stringify({ ...seats, ADMIN: MULTISIG, RISK: MULTISIG, RATER: RATER.address }),
+      JSON.stringify({ ...seats, ADMIN: MULTISIG, RISK: MULTISIG, AGENT: COLLEAGUE.address }),
     );
     await govern(DEPLOYER, "handover --seats seats.json");
     handedOver = readFileSync(file("deployment.json"), "utf8");
@@ -163,7 +164,7 @@ describe("governing by command", function () {
     expect(await refusal(OFFICER, `propose ${call}`)).to.contain("is proposed already");
     expect(await refusal(OFFICER, `execute ${id}`)).to.contain(`from ${earliest} on`);
     await passDays(2);
-    expect(await refusal(RATER, `execute ${id}`)).to.contain(`only ${OFFICER.address}`);
+    expect(await refusal(COLLEAGUE, `execute ${id}`)).to.contain(`only ${OFFICER.address}`);
     await govern(OFFICER, `execute ${id}`);
     expect(await refusal(OFFICER, `execute ${id}`)).to.contain("is executed");
   });
@@ -171,7 +172,7 @@ describe("governing by command", function () {
   it("lists what is cancelled, expired and open, also beside a proposal that is no call", async () => {
     const propose = async () => (await govern(OFFICER, "propose gate.blockCountry KP true")).calls[0]!.id;
     const id = await propose();
-    expect(await refusal(RATER, `cancel ${id}`)).to.contain("AccessManagerUnauthorizedCancel");
+    expect(await refusal(COLLEAGUE, `cancel ${id}`)).to.contain("AccessManagerUnauthorizedCancel");
     await sendAsMultisig((await govern(MULTISIG, `cancel ${id}`)).transaction);
     await propose();
     await passDays(9);

@@ -143,7 +143,10 @@ describe("what a facility lists", function () {
       ]);
       expect(subordinateLeases.map(({ leaseId }) => leaseId)).to.deep.equal(["2"]);
       const { listedLotIds, cautions } = await ask<Facility>(address);
-      expect([listedLotIds, cautions.map(({ code }) => code)]).to.deep.equal([["1", "2"], ["NoReserve"]]);
+      expect([listedLotIds, cautions.map(({ code }) => code)]).to.deep.equal([
+        ["1", "2"],
+        ["NoReserve", "NoOwner"],
+      ]);
       const { out } = await run(world.cast.equity, `invest listing --facility ${address} --api ${program.apiUrl}`);
       expect(out).to.contain("Earliest end after (months): 12").and.contain("Lease 2 of lot 2 is subordinate");
     });
@@ -167,8 +170,14 @@ describe("what a facility lists", function () {
         bare = facility;
         expect(listed).to.deep.equal([]);
         const { cautions } = await ask<Facility>(facility);
-        expect(cautions.map(({ code }) => code)).to.deep.equal(["NothingListed", "NoReserve", "NoLtvCovenant"]);
-        for (const { text } of cautions) expect(said).to.contain(`Warning: ${text}`);
+        expect(cautions.map(({ code }) => code)).to.deep.equal([
+          "NothingListed",
+          "NoReserve",
+          "NoLtvCovenant",
+          "NoOwner",
+        ]);
+        // The command has its own words for the owner.
+        for (const { text } of cautions.slice(0, -1)) expect(said).to.contain(`Warning: ${text}`);
         expect(said).to.contain("Note on deal.json: The deal has no loan-to-value covenant.");
         expect(said).to.match(/Warning: The owner of the hardware is not declared.* a purchase must list its lots/);
         expect(await as(world.cast.admin).facility(facility).isPurchase()).to.equal(false);

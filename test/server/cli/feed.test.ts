@@ -54,11 +54,10 @@ describe("the telemetry feed on the command line", () => {
 
   it("has no adapter and no keeper's duty in a deployment without it", async () => {
     const { lotFeed: _, ...addresses } = world.deployment.addresses;
-    writeFileSync(join(world.folder, "without.json"), JSON.stringify({ ...world.deployment, addresses }));
-    expect(await refused("deploy adapter --lot 1 --figure pue --deployment without.json")).to.include(
-      "has no telemetry feed",
-    );
-    expect((await done("keeper --dry-run --deployment without.json")).out).not.to.include("the feed");
+    writeFileSync(file(), JSON.stringify({ ...world.deployment, addresses }));
+    expect(await refused("deploy adapter --lot 1 --figure pue")).to.include("has no telemetry feed");
+    expect((await done("keeper --dry-run")).out).not.to.include("the feed");
+    writeFileSync(file(), JSON.stringify(world.deployment));
   });
 
   it("gets an adapter that says why it has no answer yet", async () => {

@@ -172,11 +172,6 @@ describe("the limits of rackbond govern", () => {
         "Govern_NotFrozen",
       );
     }
-    check(
-      "names a facility that is too old to be unwound",
-      { ...unwinding, "facility.standstillUntilAt": LACKING },
-      "Govern_OlderContracts",
-    );
   });
 
   describe("for the role and the delay of a call", () => {

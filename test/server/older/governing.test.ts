@@ -204,11 +204,8 @@ describe("deploy, facility and govern on a deployment of 0.10.0", () => {
     it("to show its status", async () => {
       // The chain's node stands for a portal that is away.
       const { out, said } = await run(`deploy status --api ${stage.chain.url}`);
-      expect(out, said)
-        .to.match(/^\w+ +Chain/m)
-        .and.match(/^\w+ +Bonds/m)
-        .and.contain(DEPLOYER.address);
-      expect(out).not.to.contain("without the chain");
+      expect(out, said).to.match(/^ok +Chain/m);
+      for (const { address } of ORACLES) expect(/^\w+ +Bonds.*/m.exec(out)?.[0], out).to.contain(address);
     });
   });
 });
