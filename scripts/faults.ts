@@ -102,14 +102,6 @@ export const FAULTS: Fault[] = [
     contract: "LoanSteps",
     property: "it is offered below its start price only as far as its steps allow, however prices moved before",
   },
-  {
-    name: "the least fill of a batch is rounded down",
-    file: "contracts/vault/leastFill.sol",
-    find: " + BPS - 1)",
-    replace: ")",
-    contract: "BatchSteps",
-    property: "no batch is filled below the entry value less the discount and 1 % for each of its steps",
-  },
 ];
 
 /** Calls `use` with a folder that holds the file with the fault in it. */

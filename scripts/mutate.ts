@@ -21,7 +21,7 @@ import { whole } from "../world/options.ts";
 import { startProgress } from "../world/progress.ts";
 import { randomOf } from "../world/random.ts";
 
-const FOLDERS = ["valuation", "facility", "credit", "vault", "exchange", "bond", "lease", "compute", "power"];
+const FOLDERS = ["valuation", "facility", "credit", "exchange", "bond", "lease", "compute", "power"];
 const KEPT = "cache/mutate";
 /** The inputs, besides the tests, that decide which faults exist and which of them a test reaches. */
 const PROJECT_INPUTS = ["contracts/**/*.sol", "hardhat.config.ts", "package-lock.json"];

@@ -322,10 +322,18 @@ export class Fold {
   }
 
   /** A class's interest at a time: its arrears, plus the current period's by actual/360, to the second. */
-  accrued({ state, periodStartAt, classes }: FacilityFold, classIndex: number, nowAt: bigint): bigint {
+  accrued(facility: FacilityFold, classIndex: number, nowAt: bigint): bigint {
+    const { state, periodStartAt, classes, firstPaymentAt, paymentCount } = facility;
     const { couponBps, outstanding, interestDue } = classes[classIndex]!;
-    const runs = state >= 1n && state <= 5n && nowAt > periodStartAt;
-    return interestDue + (runs ? (outstanding * couponBps * (nowAt - periodStartAt)) / (10_000n * 360n * 86_400n) : 0n);
+    if (state < 1n || state > 5n) return interestDue;
+    // Each period is rounded down by itself, also if its payment date has not been run.
+    let assets = interestDue;
+    for (let [fromAt, count] = [periodStartAt, paymentCount]; fromAt < nowAt; ++count) {
+      const untilAt = min(nowAt, monthsAfter(firstPaymentAt, count));
+      assets += (outstanding * couponBps * (untilAt - fromAt)) / (10_000n * 360n * 86_400n);
+      fromAt = untilAt;
+    }
+    return assets;
   }
 
   /**

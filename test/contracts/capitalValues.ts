@@ -14,8 +14,6 @@ const DAY = 86_400;
 const QUOTE = structOf(ComputeIndex__factory.abi, "fix", "quotes");
 
 export const MAX_AGE_SEC = 26 * 3_600;
-/** No rule reads the last two; the valuation's constructor takes them. */
-export const LIMITS = { maxAgeSec: 26 * 3_600, maxMoveBps: 1_000, holdSec: DAY };
 /** The haircut on the stage's lots, which are attested and have a power meter. */
 export const HAIRCUT_BPS = 2_000n;
 export const EVIDENCE_BPS = [10_000, 5_000, 2_000, Number(HAIRCUT_BPS), 500];

@@ -1,5 +1,5 @@
 import type { BaseContract, BigNumberish } from "ethers";
-import { orderHash, signOrder, type Order } from "../../server/protocol/order.ts";
+import { orderHash, signOrder, signPaidOrder, type Order } from "../../server/protocol/order.ts";
 import { domainOf } from "../../server/protocol/typed.ts";
 import { createWorld, FOREVER, USD } from "./facilityWorld.ts";
 
@@ -58,9 +58,9 @@ export async function stage() {
   const buying: Order = { ...selling, maker: carol.address, isSell: false };
   const signers = new Map([alice, bob, carol, mallory].map((account) => [account.address, account]));
   const sign = (order: Order, signer = signers.get(order.maker) ?? mallory) => signOrder(signer, domain, order);
-  /// Signs an order so that it is valid only while at most `maxRepaidRay` of principal has been repaid per share.
-  const bind = (order: Order, maxRepaidRay: bigint) =>
-    signOrder(signers.get(order.maker)!, domain, order, maxRepaidRay);
+  /// Signs an order so that it is valid only while at most `maxPaidRay` of principal and income was paid per share.
+  const bind = (order: Order, maxPaidRay: bigint) =>
+    signPaidOrder(signers.get(order.maker)!, domain, order, maxPaidRay);
 
   type Options = { by?: typeof carol; shares?: bigint; limit?: BigNumberish; to?: string | BaseContract };
   /// Fills an order. By default Carol takes a sell order and Alice a buy order, without a price limit.

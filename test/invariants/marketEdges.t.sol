@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {AdaptiveRate} from "../../contracts/credit/AdaptiveRate.sol";
 import {IMarkets} from "../../contracts/credit/IMarkets.sol";
+import {KinkedRate} from "../../contracts/credit/KinkedRate.sol";
 import {Id, Market, MarketParams} from "../../contracts/credit/Market.sol";
 import {MockSeams} from "../../contracts/mocks/MockSeams.sol";
 import {MockShare} from "../../contracts/mocks/MockShare.sol";
@@ -23,7 +23,7 @@ contract MarketEdgesTest {
     function setUp() external {
         vm.warp(1_900_000_000);
         _markets = deployMarkets(address(this));
-        AdaptiveRate model = new AdaptiveRate(address(_markets));
+        KinkedRate model = new KinkedRate(0.01e18, 0.2e18, 10e18, 0.8e18);
         _loan = new MockToken(6);
         _share = new MockShare(_loan, 6);
         _seams = new MockSeams(address(_loan));

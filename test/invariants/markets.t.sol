@@ -3,7 +3,6 @@ pragma solidity 0.8.37;
 
 import {Strings} from "@openzeppelin/contracts/utils/Strings.sol";
 import {ReentrancyGuardTransient} from "@openzeppelin/contracts/utils/ReentrancyGuardTransient.sol";
-import {AdaptiveRate} from "../../contracts/credit/AdaptiveRate.sol";
 import {CollateralIncome} from "../../contracts/credit/CollateralIncome.sol";
 import {IMarkets} from "../../contracts/credit/IMarkets.sol";
 import {KinkedRate} from "../../contracts/credit/KinkedRate.sol";
@@ -13,7 +12,7 @@ import {MockShare} from "../../contracts/mocks/MockShare.sol";
 import {MockToken} from "../../contracts/mocks/MockToken.sol";
 import {deployMarkets, vm} from "./Vm.sol";
 
-/// @title Plays three accounts on two markets, one with an adaptive rate, that share their tokens and price. Compares
+/// @title Plays three accounts on two markets, each with its own rate model, that share their tokens and price. Compares
 /// the state after every step with the one before. The loan token, which everybody authorized, tries to reenter in the
 /// middle of each call.
 contract MarketsPlayer {
@@ -35,7 +34,6 @@ contract MarketsPlayer {
     MockShare public immutable share;
     MockSeams public immutable seams;
     address public immutable feeRecipient = address(0xFEE);
-    AdaptiveRate public immutable adaptive;
     MarketParams[2] public params;
     address[ACCOUNTS] public accounts = [address(0xA11CE), address(0xB0B), address(0xCA401)];
     uint256 public donatedAssets;
@@ -56,14 +54,14 @@ contract MarketsPlayer {
         share = new MockShare(loan, 6);
         seams = new MockSeams(address(loan));
         seams.setPrice(1e36);
-        adaptive = new AdaptiveRate(address(markets));
+        KinkedRate mild = new KinkedRate(0.04e18, 0.07e18, 0.15e18, 0.9e18);
         markets.enableIrm(address(irm));
-        markets.enableIrm(address(adaptive));
+        markets.enableIrm(address(mild));
         markets.setFeeRecipient(feeRecipient);
         for (uint256 i; i < 2; ++i) {
             uint256 lltvWad = i == 0 ? 0.8e18 : 0.5e18;
             markets.enableLltv(lltvWad);
-            address model = i == 0 ? address(irm) : address(adaptive);
+            address model = i == 0 ? address(irm) : address(mild);
             params[i] = MarketParams(address(loan), address(share), address(seams), model, lltvWad);
             markets.createMarket(params[i]);
         }
@@ -468,12 +466,6 @@ contract MarketsInvariants {
 
     function invariant_noStepBrokeARule() external view {
         require(bytes(_player.broken()).length == 0, _player.broken());
-    }
-
-    function invariant_theAdaptiveRateStaysBetweenItsCaps() external view {
-        AdaptiveRate model = _player.adaptive();
-        uint256 rateRay = model.rateAtTargetPerSecondRay(_player.idAt(1));
-        assert(rateRay >= model.MIN_RATE_PER_SECOND_RAY() && rateRay <= model.MAX_RATE_PER_SECOND_RAY());
     }
 
     function invariant_assetsCoverLiabilitiesToTheUnit() external view {

@@ -52,7 +52,7 @@ contract ValuationPlayer {
             seams,
             ILeases(address(letting)),
             ComputeIndex(address(index)),
-            Valuation.Limits(1 days, 1000, 6 hours)
+            1 days
         );
         for (uint256 i; i < CLASSES; ++i) {
             MockShare share = new MockShare(asset, 6);

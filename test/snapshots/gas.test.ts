@@ -95,7 +95,6 @@ describe("gas of the hot paths", () => {
     await s.reach(hour(0));
     await s.perform();
     await verb("buy, an hour of a pledged lot", alice.buy([s.purchase(seriesId, 2, 3, 1)]));
-    await verb("countForward", market.countForward(seriesId));
     await verb("fillOrder", market.fillOrder(2));
     await s.reach(hour(23));
     await verb("assign, 1 GPU", market.assign(1));

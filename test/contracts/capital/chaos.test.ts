@@ -1,12 +1,12 @@
 import { expect } from "chai";
 import { checkBacked, checkVerb } from "../capitalChecks.ts";
 import { CREDIT_VERBS } from "../capitalCredit.ts";
+import { openExchange } from "../capitalExchange.ts";
 import { DEAL_VERBS, History } from "../capitalHistory.ts";
 import { openMarkets } from "../capitalPlaces.ts";
 import { tryRoundTrip } from "../capitalRounds.ts";
 import { capitalStage } from "../capitalStage.ts";
 import { tradeVerbs } from "../capitalTrade.ts";
-import { openVault } from "../capitalVault.ts";
 
 // Random histories on the capital stage. For a longer run, set CAPITAL_SEEDS=1,2,3 CAPITAL_STEPS=2000.
 
@@ -19,7 +19,7 @@ describe("Capital, in random histories", () => {
       this.timeout(3_600_000);
       const stage = await capitalStage();
       const credit = await openMarkets(stage);
-      const trade = await openVault(stage, credit);
+      const trade = await openExchange(stage);
       const history = new History(stage, credit, seed, [...DEAL_VERBS, ...CREDIT_VERBS, ...tradeVerbs(trade)]);
       let tripCount = 0;
       for (let i = 0; i < stepCount; ++i) {

@@ -36,21 +36,6 @@ const VERBS: readonly Verb[] = [
     "Markets.repayFromIncome",
     ({ markets, senior, alice }) => markets.connect(alice).repayFromIncome(senior.params, alice),
   ],
-  ["IncomeVault.deposit", ({ vault, carol }) => vault.connect(carol).deposit(100_000n * UNIT, carol)],
-  ["IncomeVault.withdraw", ({ vault, bob }) => vault.connect(bob).withdraw(1_000n * UNIT, bob, bob)],
-  ["IncomeVault.claimIncome", ({ vault, deal1 }) => vault.claimIncome(deal1.tokens[A]!)],
-  ["IncomeVault.buy", ({ buy, alice, deal1 }) => buy(alice, deal1.tokens[A]!, 1_000n * UNIT, 900n * UNIT)],
-  [
-    "IncomeVault.sell",
-    async ({ order, vault, allocator, erin, deal1 }) => {
-      const bid = await order(erin, deal1.tokens[A]!, {
-        shares: 10_000n * UNIT,
-        assets: 11_000n * UNIT,
-        isSell: false,
-      });
-      return vault.connect(allocator).sell(bid.order, bid.signature, 10_000n * UNIT, 0);
-    },
-  ],
   [
     "ShareExchange.fill",
     async ({ order, exchange, alice, erin, deal1 }) => {
@@ -70,7 +55,7 @@ describe("Capital, read midway", () => {
 
   before(async () => {
     w = await capitalFixture();
-    const { valuation, vault, markets, senior, residual, deal1, leases, mallory, bob, alice, oracleOf } = w;
+    const { valuation, markets, senior, residual, deal1, leases, mallory, alice, oracleOf } = w;
     const [classOracle, facilityAt] = [await oracleOf(residual), await deal1.facility.getAddress()];
     const call = (place: BaseContract, name: string, args: unknown[] = []): View => [
       ...([name, place, place.interface.encodeFunctionData(name, args)] as const),
@@ -79,16 +64,12 @@ describe("Capital, read midway", () => {
       ...[A, R].map((i) => call(valuation, "classValue", [facilityAt, i])),
       call(deal1.facility, "cashAssets"),
       call(classOracle, "price"),
-      call(vault, "totalAssets"),
-      call(vault, "entryAssets"),
-      call(vault, "setAsideAssets"),
-      call(vault, "convertToAssets", [10n ** 18n]),
       call(markets, "market", [senior.id]),
       call(markets, "position", [senior.id, alice.address]),
       call(markets, "claimableIncome", [senior.params, alice.address]),
-      ...[await vault.getAddress(), alice.address].map((who) => call(deal1.tokens[A]!, "claimableAssets", [who])),
+      ...[await markets.getAddress(), alice.address].map((who) => call(deal1.tokens[A]!, "claimableAssets", [who])),
     ];
-    // Rent is paid and waits, a payment date has income for all, Bob's redemption is filled, everybody owes something.
+    // Rent is paid and waits, a payment date has income for all, everybody owes something.
     const leaseId = await w.openLease(1n, mallory, { baseRentAssets: 100_000n * UNIT, periodCount: 2 });
     const { untilAt } = await leases.periodAt(leaseId, 0);
     // The first date comes before the rent, and uses only money that was booked up to its day.
@@ -99,11 +80,9 @@ describe("Capital, read midway", () => {
     await leases.connect(mallory).pay(leaseId, 0, 60_000n * UNIT);
     await deal1.facility.distribute();
     await leases.connect(mallory).pay(leaseId, 0, 10_000n * UNIT);
-    await vault.connect(bob).requestRedeem((await vault.balanceOf(bob)) / 2n, bob, bob);
     await w.networkHelpers.time.increase(2 * 86_400);
     await w.fixYesterday(200);
     await w.appraise();
-    await vault.fulfil();
     await w.networkHelpers.time.increaseTo((await deal1.facility.nextPaymentAt()) - 7_200n);
     await w.fixYesterday(200);
     await w.appraise();

@@ -3,20 +3,20 @@ import type { Interface, LogDescription } from "ethers";
 import { CREDIT_VERBS } from "../capitalCredit.ts";
 import { at } from "../facilityWorld.ts";
 import { eventsOf, Fold, max } from "../capitalFold.ts";
+import { openExchange, type CapitalExchange } from "../capitalExchange.ts";
 import { DEAL_VERBS, History } from "../capitalHistory.ts";
 import { MarketFold } from "../capitalLedger.ts";
 import { openMarkets, type CapitalMarkets } from "../capitalPlaces.ts";
 import { capitalStage, COMMISSIONED_AT, COSTS, PARTS, UNIT, type CapitalStage } from "../capitalStage.ts";
-import { HAIRCUT_BPS, LIMITS } from "../capitalValues.ts";
-import { costOf, IncomeFold, VaultFold } from "../capitalShares.ts";
+import { HAIRCUT_BPS, MAX_AGE_SEC } from "../capitalValues.ts";
+import { costOf, IncomeFold } from "../capitalShares.ts";
 import { tradeVerbs } from "../capitalTrade.ts";
-import { openVault, type CapitalVault } from "../capitalVault.ts";
 import { Values } from "../capitalWorth.ts";
 
 // Recomputes from events every value that the contracts give for a facility, a class, a loan or a fill.
 
 /** Feeds the chain's events to the independent books. */
-async function follower(stage: CapitalStage, { markets, places }: CapitalMarkets, trade: CapitalVault) {
+async function follower(stage: CapitalStage, { markets, places }: CapitalMarkets, trade: CapitalExchange) {
   const { ethers, leases, deals, asset, valuation, index, meters } = stage;
   const fold = new Fold(
     await Promise.all(
@@ -28,23 +28,22 @@ async function follower(stage: CapitalStage, { markets, places }: CapitalMarkets
       })),
     ),
   );
-  const limits = { maxAge: BigInt(LIMITS.maxAgeSec) };
+  const limits = { maxAge: BigInt(MAX_AGE_SEC) };
   const lot = { commissionedAt: BigInt(COMMISSIONED_AT), haircutBps: HAIRCUT_BPS };
   const values = new Values(limits, new Map(COSTS.map((cost, i) => [BigInt(i + 1), { ...lot, cost }])));
   const loans = new Map(places.map(({ id, params }) => [id, new MarketFold(params.lltv, 0n)]));
-  const { vault, exchange, orders } = trade;
+  const { exchange, orders } = trade;
   const interfaces = new Map<string, Interface>();
   const tokens = deals.flatMap((deal) => deal.tokens);
-  for (const one of [leases, valuation, index, markets, vault, exchange, ...tokens]) {
+  for (const one of [leases, valuation, index, markets, exchange, ...tokens]) {
     interfaces.set(await one.getAddress(), one.interface);
   }
   for (const { facility } of deals) interfaces.set(await facility.getAddress(), facility.interface);
   const [leasesAt, marketsAt] = [await leases.getAddress(), await markets.getAddress()];
-  const [vaultAt, exchangeAt] = [await vault.getAddress(), await exchange.getAddress()];
-  const shares = new VaultFold();
+  const exchangeAt = await exchange.getAddress();
   const incomes = new Map<string, IncomeFold>();
   const tokenAts = new Map(await Promise.all(tokens.map(async (token) => [token, await token.getAddress()] as const)));
-  for (const address of tokenAts.values()) incomes.set(address, new IncomeFold(vaultAt));
+  for (const address of tokenAts.values()) incomes.set(address, new IncomeFold(stage.bob.address));
   const assetAt = await asset.getAddress();
 
   const read = async (address: string, event: LogDescription, nowAt: bigint): Promise<void> => {
@@ -52,7 +51,6 @@ async function follower(stage: CapitalStage, { markets, places }: CapitalMarkets
     if (facility !== undefined) fold.readFacility(facility, event);
     else if (address === leasesAt) fold.readLease(event);
     else if (address === marketsAt) readLoan(event, nowAt);
-    else if (address === vaultAt) shares.read(event, () => vaultWorth(nowAt)[0]);
     else if (address === exchangeAt) readTrade(event, nowAt);
     else if (incomes.has(address)) incomes.get(address)!.read(event);
     else if (event.name === "Appraised") {
@@ -71,31 +69,16 @@ async function follower(stage: CapitalStage, { markets, places }: CapitalMarkets
   const pricesOf = (id: string, nowAt: bigint): [exit: bigint, entry: bigint] => {
     const { deal, classIndex } = places.find((place) => place.id === id)!;
     const folded = fold.facilities[deal]!;
-    const worth = values.facility(fold, folded);
-    const [exit, entry] = [worth.exit, worth.entry].map((all) => fold.enforcement(folded, all, nowAt)[classIndex]!);
+    const [exit, entry] = values.classes(fold, folded, nowAt).map((all) => all[classIndex]!) as [bigint, bigint];
     const shares = PARTS[deal]![classIndex]!;
-    const start = max(entry!, claimOf(deal, classIndex, nowAt));
-    return [((exit! * 10n ** 18n) / shares) * 10n ** 18n, ((start * 10n ** 18n) / shares) * 10n ** 18n];
+    const perShare = (assets: bigint) => ((assets * 10n ** 18n) / shares) * 10n ** 18n;
+    const entryPrice = entry > exit ? (entry * 10n ** 36n) / shares : perShare(exit);
+    return [perShare(exit), max(entryPrice, perShare(claimOf(deal, classIndex, nowAt)))];
   };
   const claimOf = (deal: number, classIndex: number, nowAt: bigint): bigint => {
     const folded = fold.facilities[deal]!;
     if (classIndex + 1 === folded.classes.length) return folded.classes[classIndex]!.outstanding;
     return fold.enforcement(folded, 2n ** 128n, nowAt)[classIndex]!;
-  };
-  /** All that the vault has, at exit and at entry. */
-  const vaultWorth = (nowAt: bigint): [bigint, bigint] => {
-    const sums: [bigint, bigint] = [shares.cash, shares.cash];
-    for (const [deal, { tokens: own }] of deals.entries()) {
-      const folded = fold.facilities[deal]!;
-      for (const [k, classes] of values.classes(fold, folded, nowAt).entries()) {
-        for (const [i, token] of own.entries()) {
-          const at = tokenAts.get(token)!;
-          const assets = k === 1 && i + 1 < own.length ? claimOf(deal, i, nowAt) : classes[i]!;
-          sums[k]! += incomes.get(at)!.claimable() + ((shares.held.get(at) ?? 0n) * assets) / PARTS[deal]![i]!;
-        }
-      }
-    }
-    return sums;
   };
   let filled: string[] = [];
   let feeBps = 0n;
@@ -136,7 +119,7 @@ async function follower(stage: CapitalStage, { markets, places }: CapitalMarkets
       await read(address, event, times.get(block)!);
     }
   };
-  return { fold, values, loans, shares, vaultWorth, follow, asset: assetAt };
+  return { fold, values, loans, incomes, follow, asset: assetAt };
 }
 
 type Follower = Awaited<ReturnType<typeof follower>>;
@@ -186,33 +169,28 @@ async function compareLoans(h: History, { loans }: Follower, after: string) {
   }
 }
 
-async function compareVault(stage: CapitalStage, vault: CapitalVault["vault"], following: Follower, after: string) {
-  const { shares, vaultWorth } = following;
-  const [exit, entry] = vaultWorth(BigInt(await stage.networkHelpers.time.latest()));
-  expect([shares.cash, shares.setAside, shares.supply, exit, entry], `vault ${after}`).to.deep.equal([
-    await vault.cashAssets(),
-    await vault.setAsideAssets(),
-    await vault.totalSupply(),
-    await vault.totalAssets(),
-    await vault.entryAssets(),
-  ]);
+async function compareIncome({ deals, bob }: CapitalStage, { incomes }: Follower, after: string) {
+  for (const token of deals.flatMap(({ tokens }) => tokens)) {
+    const folded = incomes.get(await token.getAddress())!;
+    expect(folded.claimable(), `income ${after}`).to.equal(await token.claimableAssets(bob));
+  }
 }
 
 describe("Capital, recomputed from events", () => {
-  it("facilities, classes, loans, the vault and every trade, over a history", async function () {
+  it("facilities, classes, loans, a holder's income and every trade, over a history", async function () {
     this.timeout(600_000);
     const seed = Number(process.env["CAPITAL_SEED"] ?? 5);
     const stepCount = Number(process.env["CAPITAL_STEPS"] ?? 300);
     const stage = await capitalStage();
     const credit = await openMarkets(stage);
-    const trade = await openVault(stage, credit);
+    const trade = await openExchange(stage);
     const history = new History(stage, credit, seed, [...DEAL_VERBS, ...CREDIT_VERBS, ...tradeVerbs(trade)]);
     const following = await follower(stage, credit, trade);
     for (let i = 0; i < stepCount; ++i) {
       const { verb } = await history.step();
       await following.follow();
       await compareFacilities(stage, following, `after ${i} ${verb.name}`);
-      await compareVault(stage, trade.vault, following, `after ${i} ${verb.name}`);
+      await compareIncome(stage, following, `after ${i} ${verb.name}`);
       if (i % 10 === 0) await compareLoans(history, following, `after ${i} ${verb.name}`);
     }
     expect(history.done.size, "verbs that were done").to.be.above(25);

@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import { capitalFixture, expectClosed, type CapitalFixture } from "../capitalFixture.ts";
 import { A, DAY, HOUR, R, UNIT } from "../capitalStage.ts";
-import { LIMITS } from "../capitalValues.ts";
+import { MAX_AGE_SEC } from "../capitalValues.ts";
 
-// How valuations react to events, and how the markets and the vault then behave.
+// How valuations react to events, and how the markets then behave.
 
 describe("Capital, when values move or fail", () => {
   let w: CapitalFixture;
@@ -11,22 +11,18 @@ describe("Capital, when values move or fail", () => {
 
   before(async () => {
     w = await capitalFixture();
-    // Bob's redemption is already filled, so he can withdraw it whatever happens next.
-    await w.vault.connect(w.bob).requestRedeem((await w.vault.balanceOf(w.bob)) / 4n, w.bob, w.bob);
     await w.indebt();
     await w.refresh(2);
-    await w.vault.fulfil();
     snapshot = await w.networkHelpers.takeSnapshot();
   });
   afterEach(() => snapshot.restore());
 
   it("a price that moves slowly is followed, and a loan that it leaves short is liquidated", async () => {
-    const { markets, residual, dave, erin, valuation, deal1, vault, carol } = w;
+    const { markets, residual, dave, erin, valuation, deal1 } = w;
     const before = await valuation.classValue(deal1.facility, R);
     await w.reprice(190);
     const after = await valuation.classValue(deal1.facility, R);
     expect(after.exitAssets).to.be.below(before.exitAssets);
-    await vault.connect(carol).deposit(UNIT, carol);
     await w.lowerToExit(residual, dave.address);
     await markets.connect(erin).liquidate(residual.params, dave, UNIT, 0, "0x");
     await expect(markets.connect(dave).borrow(residual.params, 1, 0, dave, dave)).to.be.revertedWithCustomError(
@@ -36,17 +32,16 @@ describe("Capital, when values move or fail", () => {
   });
 
   it("a value that falls by an eighth at once is usable at once", async () => {
-    const { valuation, deal1, vault, carol } = w;
+    const { valuation, deal1 } = w;
     const before = await valuation.facilityValue(deal1.facility);
     await w.reprice(175);
     const after = await valuation.facilityValue(deal1.facility);
     expect(after.exitAssets).to.be.below((before.exitAssets * 88n) / 100n);
     expect(await valuation.classPriceWad(deal1.facility, A)).to.be.above(0n);
-    await vault.connect(carol).deposit(UNIT, carol);
   });
 
   const stale: Record<string, (world: CapitalFixture) => Promise<unknown>> = {
-    "the telemetry stops": ({ networkHelpers }) => networkHelpers.time.increase(LIMITS.maxAgeSec + HOUR),
+    "the telemetry stops": ({ networkHelpers }) => networkHelpers.time.increase(MAX_AGE_SEC + HOUR),
     "the curve expires": async (world) => {
       await world.networkHelpers.time.increase(400 * DAY);
       await world.fixYesterday(200);
@@ -76,7 +71,7 @@ describe("Capital, when values move or fail", () => {
     },
   };
   for (const [what, make] of Object.entries(stale)) {
-    it(`${what}: no debt, no liquidation, no deposit, no fill; all exits are open`, async () => {
+    it(`${what}: no debt, no liquidation; all exits are open`, async () => {
       await make(w);
       await expectClosed(w, "Valuation_Stale");
     });
@@ -94,7 +89,7 @@ describe("Capital, when values move or fail", () => {
     const last = await valuation.facilityValue(deal1.facility);
     expect(last.computedAt).to.be.above(computedAt);
     const rating = await valuation.ratingOf(mallory);
-    expect(last.computedAt + BigInt(LIMITS.maxAgeSec)).to.equal(rating.asOfAt + rating.maxAgeSec);
+    expect(last.computedAt + BigInt(MAX_AGE_SEC)).to.equal(rating.asOfAt + rating.maxAgeSec);
     await networkHelpers.time.increaseTo(rating.asOfAt + rating.maxAgeSec + 1n);
     await expectClosed(w, "Valuation_Stale");
     await w.appraise();
@@ -102,11 +97,10 @@ describe("Capital, when values move or fail", () => {
   });
 
   it("money and shares sent to any contract change no value, price or claim", async () => {
-    const { asset, mallory, alice, deal1, valuation, vault, exchange, markets, leases, residual, senior } = w;
+    const { asset, mallory, alice, deal1, valuation, exchange, markets, leases, residual, senior } = w;
     const token = deal1.tokens[A]!;
     const figures = async () => ({
       classes: await Promise.all([A, R].map((i) => valuation.classValue(deal1.facility, i))),
-      vault: [await vault.totalAssets(), await vault.entryAssets(), await vault.cashAssets()],
       market: await markets.market(senior.id),
       income: await markets.claimableIncome(residual.params, w.dave),
       claim: await token.claimableAssets(alice),
@@ -114,20 +108,18 @@ describe("Capital, when values move or fail", () => {
     await w.networkHelpers.time.increase(30 * DAY);
     const { time } = w.networkHelpers;
     const before = await figures();
-    for (const place of [deal1.facility, vault, exchange, markets, leases, valuation, token]) {
+    for (const place of [deal1.facility, exchange, markets, leases, valuation, token]) {
       await asset.connect(mallory).transfer(place, 1_000n * UNIT);
     }
-    for (const place of [vault, markets]) await token.connect(alice).transfer(place, 1_000n * UNIT);
+    await token.connect(alice).transfer(markets, 1_000n * UNIT);
     const passed = BigInt(await time.latest());
     const after = await figures();
-    expect(after.vault[2]).to.equal(before.vault[2]);
     expect(after.market).to.deep.equal(before.market);
     expect([after.income, after.claim]).to.deep.equal([before.income, before.claim]);
     // A few seconds of interest of the seniors, at most 12 % a year on all that they have.
     const drift = (1_200_000n * UNIT * 12n * 30n) / (100n * 365n * 86_400n);
     for (const i of [0, 1]) {
       expect(after.classes[i]!.exitAssets - before.classes[i]!.exitAssets).to.be.within(-drift, drift);
-      expect(after.vault[i]! - before.vault[i]!).to.be.within(-drift, drift);
     }
     expect(passed).to.be.above(0n);
   });

@@ -36,13 +36,12 @@ describe("ComputeMarket: events, from which outsiders recompute its money", () =
     await tells(s.seller.reclaim(seriesId, hour(40)), "SeriesEnded", seriesId, hour(40), 8, 8n * PRICE, shortfall);
     await s.registry.revokeAttestation(LOT_1, 1);
     await s.time.setNextBlockTimestamp(hour(-50));
-    await tells(s.market.doubt(seriesId), "SaleRecorded", seriesId, false);
-    const { endAt, settledUntilAt, gpuHourWh, doubtedAt, isAuctionOpen, isBacked } = await s.market.statusOf(seriesId);
-    expect({ endAt, settledUntilAt, gpuHourWh, doubtedAt, isAuctionOpen, isBacked }).to.deep.equal({
+    await tells(s.market.reprice(seriesId), "SaleRecorded", seriesId, false);
+    const { endAt, settledUntilAt, gpuHourWh, isAuctionOpen, isBacked } = await s.market.statusOf(seriesId);
+    expect({ endAt, settledUntilAt, gpuHourWh, isAuctionOpen, isBacked }).to.deep.equal({
       endAt: BigInt(hour(40)),
       settledUntilAt: BigInt(hour(0)),
       gpuHourWh: 1_050n,
-      doubtedAt: 0n,
       isAuctionOpen: false,
       isBacked: false,
     });
@@ -91,8 +90,5 @@ describe("ComputeMarket: events, from which outsiders recompute its money", () =
     await tells(cleared, "BidClosed", seriesId, s.bob, [s.bob.address, 3, PRICE], 2, 48n * PRICE);
     const status = await s.market.statusOf(seriesId);
     expect([status.forwardGpuCount, status.forwardAssets, status.isBacked]).to.deep.equal([6n, PRICE, true]);
-    await s.fix(-5, PRICE);
-    await s.valuation.rate(s.alice, { asOfAt: hour(-24), maxAgeSec: 3600, lesseeBucket: 1 });
-    await tells(s.market.countForward(seriesId), "ForwardCounted", seriesId, 0); // the lot is not pledged
   });
 });

@@ -77,13 +77,11 @@ describe("ComputeMarket: hours of a pledged lot", () => {
     await expect(s.market.declareVoid(seriesId)).to.emit(s.market, "SeriesEnded");
   });
 
-  it("can be taken back with notice after they were counted", async () => {
+  it("can be taken back with notice, also if a rated buyer has them", async () => {
     await s.fix(-5, PRICE);
     await s.valuation.rate(s.bob, { asOfAt: hour(-96), maxAgeSec: 5 * DAY, lesseeBucket: 1 });
     const seriesId = await sold(0);
-    await s.market.countForward(seriesId);
-    expect(await s.market.firmAssets(LOT_1, s.asset)).to.equal(48n * 2n * PRICE);
-    await s.seller.reclaim(seriesId, hour(30));
-    expect(await s.market.firmAssets(LOT_1, s.asset)).to.equal(30n * 2n * PRICE);
+    await expect(s.seller.reclaim(seriesId, hour(30))).to.emit(s.market, "SeriesEnded");
+    expect((await s.market.statusOf(seriesId)).endAt).to.equal(hour(30));
   });
 });

@@ -33,7 +33,7 @@ function followerOf({ ethers, registry, leases, market }: ReportedStage) {
     const toBlock = await ethers.provider.getBlockNumber();
     if (toBlock < fromBlock) return;
     for (const log of await ethers.provider.getLogs({ address: [...names.keys()], fromBlock, toBlock })) {
-      const event = plainEvent(names.get(log.address)!, log)!;
+      const event = plainEvent({}, names.get(log.address)!, log)!;
       const blockAt = BigInt((await log.getBlock()).timestamp);
       events.push({ ...event, blockAt, txHash: log.transactionHash });
       if (event.contract === "compute") book.add(event);

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { id } from "ethers";
 import type { Signer } from "../capitalValues.ts";
-import { LOT_1, LOT_2, R } from "../enforcementWorld.ts";
+import { LOT_1, LOT_2 } from "../enforcementWorld.ts";
 import { DAY, FIRST_PAYMENT_AT, USD } from "../facilityWorld.ts";
 import { deployLeases } from "../leasesStage.ts";
 import { MODEL } from "../reports.ts";
@@ -161,14 +161,10 @@ describe("ComputeMarket: income", () => {
       });
   });
 
-  describe("forward sales that are reported as contracted", () => {
+  describe("forward sales of a pledged lot", () => {
     const rate = async (...buyers: Signer[]) => {
       for (const buyer of buyers)
         await s.valuation.rate(buyer, { asOfAt: hour(-96), maxAgeSec: 5 * DAY, lesseeBucket: 1 });
-    };
-    const counted = async (seriesId: bigint) => {
-      await s.market.countForward(seriesId);
-      return (await s.market.statusOf(seriesId)).firmHourAssets;
     };
     const appraised = async () => {
       await s.valuation.setCurve(id(MODEL), await s.time.latest(), 400 * DAY, 0, [10_000]);
@@ -184,47 +180,16 @@ describe("ComputeMarket: income", () => {
       await s.fix(-5, PRICE);
     });
 
-    it("count by their buyers and the number of those, at most at the index, while the ratings last", async () => {
-      const seriesId = await auctioned([s.alice, s.bob, s.mallory], 3n * USD);
-      for (const [buyer, assets] of [
-        [s.alice, 1_333_333n],
-        [s.bob, 5_333_333n],
-        [s.mallory, 12n * USD],
-      ] as const) {
-        await rate(buyer);
-        expect(await counted(seriesId)).to.equal(assets);
-      }
-      expect(await appraised(), "no value reads them").to.deep.equal([1_000_000n * USD, 0n]);
-      expect(await s.market.firmAssets(LOT_1, s.bob)).to.equal(0);
-      await s.time.setNextBlockTimestamp(hour(24));
-      expect(await counted(seriesId)).to.equal(12n * USD);
-      expect(await counted(seriesId)).to.equal(0);
-    });
-
-    it("count a buyer once, a loser not at all, and no hour that is settled or taken back", async () => {
-      await rate(s.alice, s.bob);
-      const seriesId = await auctioned([s.alice, s.alice, s.alice, s.bob]);
-      await s.seller.reclaim(seriesId, hour(30));
-      expect(await counted(seriesId)).to.equal(4n * USD);
-      expect(await s.market.firmAssets(LOT_1, s.asset)).to.equal(120n * USD);
-      await s.record([0, 24]);
-      await s.market.settle(seriesId, 1);
-      expect(await s.market.firmAssets(LOT_1, s.asset)).to.equal(24n * USD);
+    it("add nothing to its value, although their buyers are rated", async () => {
+      await rate(s.alice, s.bob, s.mallory);
+      await auctioned([s.alice, s.bob, s.mallory], 3n * USD);
+      expect(await appraised()).to.deep.equal([1_000_000n * USD, 0n]);
     });
 
     it("give nothing to an operator, a residual holder and a fresh wallet that are one person", async () => {
       await rate(s.sponsor, s.carol);
-      expect(await counted(await auctioned([s.sponsor, s.carol, s.mallory], 5n * USD))).to.equal(0);
+      await auctioned([s.sponsor, s.carol, s.mallory], 5n * USD);
       expect(await appraised()).to.deep.equal([1_000_000n * USD, 0n]);
-    });
-
-    it("do not fall because somebody sends a buyer less than a tenth of the residual class", async () => {
-      await rate(s.alice);
-      const seriesId = await auctioned([s.alice]);
-      await s.tokens[R]!.connect(s.carol).transfer(s.alice, 20_000n * USD - 1n);
-      expect(await counted(seriesId)).to.equal(1_333_333n);
-      await s.tokens[R]!.connect(s.carol).transfer(s.alice, 1n);
-      expect(await counted(seriesId)).to.equal(0);
     });
   });
 });

@@ -193,6 +193,6 @@ export async function computeStage(): Promise<Stage> {
 export async function bookOf({ ethers, market }: Pick<Stage, "ethers" | "market">) {
   const book = openBook();
   for (const log of await ethers.provider.getLogs({ address: market.target, fromBlock: 0 }))
-    book.add(plainEvent("compute", log)!);
+    book.add(plainEvent({}, "compute", log)!);
   return book;
 }

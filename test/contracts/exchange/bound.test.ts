@@ -1,5 +1,7 @@
 import { expect } from "chai";
 import {
+  BOUND_MARK,
+  BOUND_ORDER,
   boundSignature,
   PAID_MARK,
   PAID_ORDER,
@@ -12,7 +14,7 @@ import { ethers, networkHelpers, PRICE, SHARES, stage, STATUS, type Stage } from
 
 const { MaxUint256 } = ethers;
 
-describe("ShareExchange: orders bound to the principal repaid", () => {
+describe("ShareExchange: orders bound to what was paid", () => {
   let s: Stage;
   let buying: Order;
   beforeEach(async () => {
@@ -26,32 +28,45 @@ describe("ShareExchange: orders bound to the principal repaid", () => {
       .withArgs(s.hash(order), status);
     expect(await s.exchange.statusOf(order, signature, ethers.ZeroAddress)).to.deep.equal([status, 0n]);
   };
-  /// A payment that repays some principal of the senior class.
+  const appendLimit = (signature: string, maxPaidRay: bigint) => boundSignature(signature, maxPaidRay, PAID_MARK);
+  /// A payment that repays some principal of the senior class. Returns the principal and income paid per share.
   const repay = async () => {
     const before = await s.senior.principalPerShareRay();
     await s.pay(100_000n * USD);
     const after = await s.senior.principalPerShareRay();
     expect(after).to.be.greaterThan(before);
-    return after;
+    return after + (await s.senior.interestPerShareRay());
   };
   const settle = async (sell: Order, buy: Order, buySignature: string) =>
     s.exchange.connect(s.mallory).settle(sell, await s.sign(sell), buy, buySignature, SHARES);
 
-  it("with a limit on income too, is refused one unit above the sum, and is no order of the other kind", async () => {
+  it("is refused one unit above the sum of principal and income", async () => {
     const { exchange, senior, carol, domain } = s;
     expect([await exchange.PAID_ORDER_TYPEHASH(), await exchange.PAID_MARK()]).to.deep.equal([
       PAID_ORDER.typeHash,
       PAID_MARK,
     ]);
-    const repaidRay = await repay();
-    const paidRay = repaidRay + (await senior.interestPerShareRay());
+    const paidRay = await repay();
+    const repaidRay = await senior.principalPerShareRay();
     for (const maxRay of [repaidRay - 1n, repaidRay, paidRay - 1n])
       await refused(buying, await signPaidOrder(carol, domain, buying, maxRay), STATUS.Repaid);
     const signature = await signPaidOrder(carol, domain, buying, paidRay);
     const inner = signedDigest(domain, buying, signature);
     expect(inner.maxPaidRay).to.equal(paidRay);
-    await refused(buying, boundSignature(inner.signature, paidRay), STATUS.BadSignature);
     await expect(s.fill(buying, {}, signature)).to.changeTokenBalance(ethers, senior, carol, SHARES);
+  });
+
+  it("an order with an older exchange's limit on principal is not filled, with or without that limit", async () => {
+    const signature = await s.carol.signTypedData(s.domain, BOUND_ORDER.types, { ...buying, maxRepaidRay: 0n });
+    const forms = [boundSignature(signature, 0n, BOUND_MARK), appendLimit(signature, 0n), signature];
+    for (const form of forms) await refused(buying, form, STATUS.BadSignature);
+    await repay();
+    for (const form of forms) await refused(buying, form, STATUS.BadSignature);
+  });
+
+  it("a signature with a limit on all payments is refused under the older mark", async () => {
+    const { signature } = signedDigest(s.domain, buying, await s.bind(buying, 0n));
+    await refused(buying, boundSignature(signature, 0n, BOUND_MARK), STATUS.BadSignature);
   });
 
   describe("before a repayment", () => {
@@ -124,10 +139,10 @@ describe("ShareExchange: orders bound to the principal repaid", () => {
         );
     });
 
-    it("is filled at exactly its repayment limit, and not 10⁻²⁷ above it", async () => {
-      const repaidRay = await repay();
-      await refused(buying, await s.bind(buying, repaidRay - 1n), STATUS.Repaid);
-      await s.fill(buying, {}, await s.bind(buying, repaidRay));
+    it("is filled at exactly its limit, and not 10⁻²⁷ above it", async () => {
+      const paidRay = await repay();
+      await refused(buying, await s.bind(buying, paidRay - 1n), STATUS.Repaid);
+      await s.fill(buying, {}, await s.bind(buying, paidRay));
     });
 
     it("a plain order stays open", async () => {
@@ -141,17 +156,17 @@ describe("ShareExchange: orders bound to the principal repaid", () => {
     it("a limit that is stripped, changed, cut or added to a plain signature makes the signature invalid", async () => {
       const signature = await s.bind(buying, 0n);
       const plain = await s.sign(buying);
-      const repaidRay = await repay();
+      const paidRay = await repay();
       const inner = signedDigest(s.domain, buying, signature).signature;
       const others = [
         inner,
-        boundSignature(inner, repaidRay),
-        boundSignature(inner, MaxUint256),
+        appendLimit(inner, paidRay),
+        appendLimit(inner, MaxUint256),
         ethers.dataSlice(signature, 0, 97),
         ethers.dataSlice(signature, 65),
         ethers.dataSlice(signature, 97),
-        boundSignature(signature, MaxUint256),
-        boundSignature(plain, MaxUint256),
+        appendLimit(signature, MaxUint256),
+        appendLimit(plain, MaxUint256),
       ];
       for (const other of others) await refused(buying, other, STATUS.BadSignature);
       await refused(buying, signature, STATUS.Repaid);
@@ -188,11 +203,11 @@ describe("ShareExchange: orders bound to the principal repaid", () => {
       await asset.connect(await ethers.getSigner(maker)).approve(exchange, MaxUint256);
       const order = { ...buying, maker };
       // This wallet checks only the digest, so its signature is empty.
-      const signature = boundSignature("0x", 0n);
+      const signature = appendLimit("0x", 0n);
       await refused(order, signature, STATUS.BadSignature);
       await wallet.accept(signedDigest(s.domain, order, signature).digest);
       await refused(order, "0x", STATUS.BadSignature);
-      await refused(order, boundSignature("0x", MaxUint256), STATUS.BadSignature);
+      await refused(order, appendLimit("0x", MaxUint256), STATUS.BadSignature);
       await expect(s.fill(order, { shares: SHARES / 2n }, signature)).to.changeTokenBalance(
         ethers,
         senior,

@@ -11,9 +11,8 @@ const WHOLE_INTEREST = 7_000n * USD; // 12 % a year of 700,000, by 30/360
 async function valued() {
   const s = await networkHelpers.loadFixture(stage);
   const { alice, bob, carol, manager, senior, asset, treasury } = s;
-  const limits = { maxAgeSec: DAY, maxMoveBps: 2000, holdSec: DAY };
   const nobody = Array.from({ length: 4 }, () => ethers.ZeroAddress);
-  const valuation = await ethers.deployContract("Valuation", [manager, ...nobody, limits] as never);
+  const valuation = await ethers.deployContract("Valuation", [manager, ...nobody, DAY] as never);
   const exchange = await ethers.deployContract("ShareExchange", [manager, valuation, treasury]);
   for (const account of [alice, bob, carol]) {
     await asset.connect(account).approve(exchange, ethers.MaxUint256);

@@ -1,14 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
-import {
-  BOUND_MARK,
-  BOUND_ORDER,
-  orderHash,
-  ORDER,
-  signedDigest,
-  signOrder,
-  type Order,
-} from "../../../server/protocol/order.ts";
+import { orderHash, ORDER, signedDigest, signOrder, type Order } from "../../../server/protocol/order.ts";
 import { domainSeparator } from "../../../server/protocol/typed.ts";
 import { USD } from "../facilityWorld.ts";
 import { ethers, networkHelpers, PRICE, SHARES, stage, STATUS, type Stage } from "../exchangeWorld.ts";
@@ -78,13 +70,8 @@ describe("ShareExchange: signatures", () => {
       });
     }
 
-    it("the type and the mark of a bound order are the contract's", async () => {
-      expect(await s.exchange.BOUND_ORDER_TYPEHASH()).to.equal(BOUND_ORDER.typeHash);
-      expect(await s.exchange.BOUND_MARK()).to.equal(BOUND_MARK);
-    });
-
     for (const { name, order: json, maxRepaidRay, hash, digest, signature } of vectors.boundOrders) {
-      it(`bound, ${name}: hashed, signed and read as the vector says`, async () => {
+      it(`bound on an older exchange, ${name}: hashed, signed and read as the vector says`, async () => {
         const domain = { ...vectors.domain, chainId: BigInt(vectors.domain.chainId) };
         const [order, signer] = [orderFrom(json), new ethers.Wallet(vectors.signerKey)];
         expect(orderHash(domain, order)).to.equal(hash);

@@ -22,14 +22,12 @@ const { time } = networkHelpers;
 // The table of inputs in docs/rules/values.md: each row at its edge, and one beyond.
 describe("Valuation: inputs", () => {
   describe("limits", () => {
-    it("refuses to be deployed without an age, a move or a hold", async () => {
+    it("refuses to be deployed without a max age", async () => {
       const { authority, seams, letting, index, valuation } = await networkHelpers.loadFixture(deployValuation);
-      for (const name of ["maxAgeSec", "maxMoveBps", "holdSec"] as const) {
-        const limits = { ...MAX_AGE_SEC, [name]: 0n };
-        await expect(ethers.deployContract("Valuation", [authority, seams, seams, letting, index, limits]))
-          .to.be.revertedWithCustomError(valuation, "Valuation_BadLimits")
-          .withArgs(limits.maxAgeSec, limits.maxMoveBps, limits.holdSec);
-      }
+      const deploy = (maxAgeSec: number) =>
+        ethers.deployContract("Valuation", [authority, seams, seams, letting, index, maxAgeSec]);
+      await expect(deploy(0)).to.be.revertedWithCustomError(valuation, "Valuation_NoMaxAge");
+      expect(await (await deploy(1)).maxAgeSec()).to.equal(1);
     });
 
     it("starts at its worst: every haircut whole, every rate the highest", async () => {
