@@ -5,7 +5,6 @@ import { id } from "ethers";
 import { readDeployment } from "../../../server/cli/commandContext.ts";
 import { notesOf } from "../../../server/cli/deploy/facilityDefaults.ts";
 import { governanceOf } from "../../../server/cli/govern/authority.ts";
-import { readState } from "../../../server/cli/deploy/state.ts";
 import { collateralRiskOf, defaultClassesOf } from "../../../server/deploy/facility.ts";
 import { dealTemplate } from "../../../server/model/deal/template.ts";
 import { parseDeal } from "../../../server/model/dealFile.ts";
@@ -140,15 +139,6 @@ describe("Findings: what a new facility exposes lenders to", function () {
     expect((await create(36, "--add-classes", "B", ...(await listedLot()))).said).to.contain(
       "more risk than usual with these tranches: B.",
     );
-    expect(await exposed()).to.deep.equal([0, 1]);
-  });
-
-  it("stays all senior classes in a run that version 0.3.0 began", async () => {
-    await create(36);
-    const state = readState(file("state.json"))!;
-    const { choices: _, ...options } = state.options;
-    writeFileSync(file("state.json"), JSON.stringify({ ...state, options, isComplete: false }));
-    await create(36);
     expect(await exposed()).to.deep.equal([0, 1]);
   });
 

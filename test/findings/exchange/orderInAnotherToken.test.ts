@@ -74,7 +74,7 @@ describe("Findings: invest fill, of an order in another token", function () {
       asset: senior,
       assets: 10n ** 12n,
     });
-    expect(text).to.contain("neither a tranche nor a vault").and.to.contain("Invest_FarPrice");
+    expect(text).to.contain("is not a tranche of this deployment").and.to.contain("Invest_FarPrice");
   });
 
   it("refuses a bid that pays for tranche A in other shares", async () => {

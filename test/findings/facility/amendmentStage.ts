@@ -1,5 +1,7 @@
+import { id } from "ethers";
 import { dayOf } from "../../../server/model/deal/dates.ts";
 import { FACILITY_STATES } from "../../../server/protocol/deal.ts";
+import { countryBytes } from "../../../server/protocol/leaseTerms.ts";
 import { DAY } from "../../contracts/facilityWorld.ts";
 import { withWorld, type CommandWorld, type commandWorld } from "./commandWorld.ts";
 
@@ -60,7 +62,7 @@ export function withAmendmentStage(
     const old = await w.raise(file, ids);
     await old.perform();
     await w.months(ids, 0, 3);
-    await w.done(w.operator, "operator site --country GB --grid-zone GB");
+    await w.registry.connect(w.operator).registerSite(countryBytes("GB"), id("GB"));
     await w.done(w.operator, `operator move --lot ${ids[0]} --site ${await w.registry.siteCount()}`);
     await w.pass(1);
     await w.months(ids, 3, untilMonth);

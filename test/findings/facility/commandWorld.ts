@@ -16,7 +16,9 @@ import { leaseTermsOf } from "../../../server/model/deal/leases.ts";
 import { dealTemplate } from "../../../server/model/deal/template.ts";
 import { dollarCostOf, parseDeal } from "../../../server/model/dealFile.ts";
 import { calendarOf, facilityTermsOf, later } from "../../../server/model/dealTerms.ts";
+import { toDeploymentId } from "../../../server/protocol/deployment.ts";
 import { countryBytes, openingData, signTerms } from "../../../server/protocol/leaseTerms.ts";
+import { isOlderSystem } from "../../../server/protocol/released.ts";
 import type { Domain } from "../../../server/protocol/typed.ts";
 import { deploySafes } from "../../../world/safe.ts";
 import { DAY } from "../../contracts/facilityWorld.ts";
@@ -31,6 +33,7 @@ import { START, twoDealsWorld } from "./twoDealsWorld.ts";
 export const TEMPLATE = dealTemplate(START);
 export const IN_YEN = { currency: { code: "JPY", decimals: 18, perDollar: "150" }, calendar: "Tokyo" };
 const PHRASE = `${"test ".repeat(11)}junk`;
+const UUID = "00000000-0000-0000-0000-000000000000";
 
 /** The template's lot with another number of GPUs, at the same price for each. */
 export function lotOf(gpus: number, perDollar = 1) {
@@ -83,7 +86,7 @@ export async function commandWorld(...given: Parameters<typeof twoDealsWorld>) {
 
   /** Runs a command with a party's key, or with `--as` for an address. */
   const run = async (by: Party | string, line: string, ...more: string[]) => {
-    const file = { ...deployment, id: "00000000-0000-0000-0000-000000000000" };
+    const file = { ...deployment, id: isOlderSystem(addresses) ? UUID : toDeploymentId(UUID) };
     writeFileSync(join(folder, "deployment.json"), JSON.stringify(file));
     const path = `m/44'/60'/0'/0/${typeof by === "string" ? 0 : parties.indexOf(by)}`;
     const variables = {

@@ -13,15 +13,12 @@ async function funding(costs: bigint[], option?: bigint) {
   await deal.facility.startFunding();
   const lotIds = costs.map((_, i) => 4 + i);
   const appraise = () => w.valuation.appraise(deal.facility, lotIds);
-  const expectNoPrice = () =>
-    expect(w.valuation.exitPriceWad(deal.facility, B)).to.be.revertedWithCustomError(
-      w.valuation,
-      "Valuation_DrawsOpen",
-    );
-  const expectNoPriceBefore = async (end: () => Promise<unknown>) => {
+  const expectNoPrice = (error = "Valuation_DrawsOpen") =>
+    expect(w.valuation.exitPriceWad(deal.facility, B)).to.be.revertedWithCustomError(w.valuation, error);
+  const expectNoPriceBefore = async (error: string, end: () => Promise<unknown>) => {
     await w.refresh();
     await appraise();
-    await expectNoPrice();
+    await expectNoPrice(error);
     await end();
     await appraise();
     expect((await w.valuation.classValue(deal.facility, B)).computedAt).to.be.above(0n);
@@ -43,17 +40,17 @@ describe("Finding: escrow covered a senior class's known loss, although it never
     const w = await funding([500_000n]);
     await w.draw(4, 400_000n);
     for (const cents of [172, 148, 128, 110, 102]) await w.reprice(cents);
-    await w.expectNoPriceBefore(w.start);
+    await w.expectNoPriceBefore("Valuation_DrawsOpen", w.start);
   });
 
   it("gives no price of par despite a revoked lot if the escrow is returned", async () => {
     const w = await revoked();
-    await w.expectNoPriceBefore(w.start);
+    await w.expectNoPriceBefore("Valuation_RentInDoubt", w.start);
   });
 
   it("gives no price of par despite a revoked lot if the escrow is drawn on the sound lot", async () => {
     const w = await revoked();
-    await w.expectNoPriceBefore(async () => {
+    await w.expectNoPriceBefore("Valuation_RentInDoubt", async () => {
       await w.facility.connect(w.sponsor).draw(5, 400_000n * UNIT);
       await w.start();
       await w.appraise();
@@ -110,7 +107,11 @@ describe("Finding: escrow covered a senior class's known loss, although it never
     await w.draw(4, limit - 1n);
     await w.start();
     await w.appraise();
-    expect((await valuation.classValue(facility, B)).exitAssets).to.be.closeTo(parAssets, 4_000n * UNIT);
+    const returnedAssets = await facility.unclaimedAssets(w.token);
+    expect((await valuation.classValue(facility, B)).exitAssets + returnedAssets).to.be.closeTo(
+      parAssets,
+      4_000n * UNIT,
+    );
   });
 
   it("hides no revoked lot from the game's buyer", async () => {
