@@ -1,3 +1,6 @@
+import { readFileSync } from "node:fs";
+import { zstdDecompressSync } from "node:zlib";
+
 import { expect } from "chai";
 import type { Command } from "commander";
 import { id, type Wallet } from "ethers";
@@ -44,6 +47,7 @@ describe("new business", () => {
 describe("a deployment of 0.10.0", function () {
   this.timeout(120_000);
   const FREE = 3n;
+  const NEW_GPU = "GPU-11111111-2222-3333-4444-555555555555";
   let s: Stage<Awaited<ReturnType<typeof startLending>>>;
 
   before(async () => void (s = await startStage(await startLending("0.10.0"))));
@@ -86,7 +90,7 @@ describe("a deployment of 0.10.0", function () {
       "invest borrow --amount 100",
       "invest supply-collateral --shares 100",
       "compute buy --model H100 --hours 1 --gpus 1 --price 3",
-      "compute rent --model H100 --hours 1 --gpus 1",
+      "compute rent --model H100 --hours 1 --gpus 1 --price 3",
       "compute bid --series 1 --gpus 1 --price 3",
       "power join --programme 1",
     ])
@@ -100,7 +104,7 @@ describe("a deployment of 0.10.0", function () {
     const { publicX: x, publicY: y } = (
       await s.contracts.registry.queryFilter(s.contracts.registry.filters.NodeRegistered())
     )[0]!.args;
-    s.write("new.csv", `serial,node_point\nNEW-1,0x04${x.slice(2)}${y.slice(2)}\n`);
+    s.write("new.csv", `uuid,hostname,node_point\n${NEW_GPU},host,0x04${x.slice(2)}${y.slice(2)}\n`);
     for (const line of [
       "operator site --country FI --grid-zone FI",
       "operator register --site 1 --devices new.csv --model H100 --cost 100 --commissioned 2025-12-01",
@@ -127,12 +131,11 @@ describe("a deployment of 0.10.0", function () {
     const { name } = s.deployment.identities[0]!.devices[0]!;
     s.write("seen.csv", `uuid\n${name}\n`);
     await s.done(s.cast.auditor, "auditor inventory --lot 1 --list seen.csv");
-    const uuid = "GPU-11111111-2222-3333-4444-555555555555";
-    await s.done(s.cast.operator, `operator replace --lot 1 --old ${name} --uuid ${uuid}`);
+    await s.done(s.cast.operator, `operator replace --lot 1 --old ${name} --uuid ${NEW_GPU}`);
     expect(await s.contracts.registry.evidenceClass(1)).to.equal(0n);
     const list = `identities/${(await s.contracts.registry.lot(1)).identityRoot}`;
-    s.write(`oracle/${list}`, s.read(`published/${list}`));
-    s.write("seen.csv", `uuid\n${uuid}\n`);
+    s.write(`oracle/${list}`, zstdDecompressSync(readFileSync(`${s.home}/published/${list}.ndjson.zst`)).toString());
+    s.write("seen.csv", `uuid\n${NEW_GPU}\n`);
     await s.done(s.cast.auditor, "auditor inventory --lot 1 --list seen.csv");
     expect(await s.contracts.registry.evidenceClass(1)).to.be.above(0n);
   });
@@ -197,6 +200,7 @@ describe("a deployment of 0.10.0", function () {
     await s.done(sponsor, `sponsor draw --lot ${FREE} --facility ${facility} --amount 1000`);
     expect(await s.contracts.registry.lienHolder(FREE)).to.equal(facility);
 
+    await fund({ provider: s.provider, addresses }, lessees[0]!, addresses.leases, 1000n * USD);
     const [, draftId] = /^draftId: (\w+)$/m.exec(await s.done(operator, drafting()))!;
     await s.done(lessees[0]!, `lessee sign --draft ${draftId!}`);
     await s.done(operator, `operator lease open --draft ${draftId!}`);

@@ -115,7 +115,7 @@ describe("a guide's script with a true portal", function () {
     await runEach(/^invest fill /, s.bob);
     const FACILITY = await createFacility(s);
     s.write("deployment.json", s.deployment);
-    await runEach(/^invest subscribe --facility "\$FACILITY" (?!.*--as )/, s.cast.equity, () => ({ FACILITY }));
+    await runEach(/^invest subscribe --facility \$FACILITY /, s.cast.equity, () => ({ FACILITY }));
   });
 
   it("attests an inventory", async () => {

@@ -6,7 +6,8 @@ export const INTERNAL = {
   "It checks constants and steps with which Rackbond itself sets contracts up": `
     AccessManagerInvalidInitialAdmin Bonds_BadShares Bonds_UnbondingTooLong Bonds_UnbondingTooShort
     ComputeIndex_BadLimits Disputes_BadSettings Disputes_UnbondingTooShort FailedDeployment Faults_NotCreating
-    InvalidInitialization Lease_NoFactory Lease_NotLinker Valuation_BadLimits Vault_BadDiscount Vault_NotDeployer`,
+    InvalidInitialization Lease_NoFactory Lease_NotLinker Valuation_BadLimits Valuation_NoMaxAge
+    Vault_BadDiscount Vault_NotDeployer`,
   "A library declares it for a case that the contracts do not reach": `
     AccessManagedRequiredDelay CheckpointUnorderedInsertion CloneArgumentsTooLong InvalidAccountNonce
     InvalidShortString NotInitializing StringTooLong`,
