@@ -103,8 +103,8 @@ export async function showMissingHost(pilot: Pilot): Promise<void> {
 
 /** The investor's first buy order needs an approval that the portal's server has not read yet. */
 export async function orderInPortal(pilot: Pilot): Promise<void> {
-  const [token] = pilot.deployment().facilities[0]!.classTokens;
-  await visit(pilot, pilot.investor, `/trade?class=${token!}&side=buy`, async (page) => {
+  const { address } = pilot.deployment().facilities[0]!;
+  await visit(pilot, pilot.investor, `/facilities/${address}?tranche=0&side=buy#buy`, async (page) => {
     await page.getByRole("button", { name: "Name your own price" }).click();
     await page.getByRole("textbox", { name: "Shares", exact: true }).fill("40");
     await page.getByRole("textbox", { name: "Price per share", exact: true }).fill("0.98");
