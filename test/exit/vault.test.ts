@@ -8,7 +8,7 @@ import { openClosing } from "../../server/base/closing.ts";
 import { send, sendAppraisal } from "../../server/protocol/contracts.ts";
 import type { Vault } from "../../server/protocol/currencies.ts";
 import { fund } from "../../world/seed.ts";
-import { at, DAY, USD } from "../contracts/facilityWorld.ts";
+import { at, USD } from "../contracts/facilityWorld.ts";
 import { DEPOSIT_ASSETS, openOlderVault, type WithVault } from "./olderVault.ts";
 
 const HOUR = 3600;
@@ -89,7 +89,7 @@ describe("leaving the vault of an older deployment, with no keeper", function ()
   it("waits for the end of a suspension", async () => {
     await send(w.vaultOf(w.cast.admin).suspend());
     await exit("redeem", 1);
-    await w.wait(DAY);
+    await w.wait(2 * HOUR);
     expect(await exit("redeem", 1)).to.include("Vault_Suspended");
   });
 

@@ -53,7 +53,7 @@ export function appraisalOf(cents: bigint) {
 export const MARKET_ANSWERS = {
   "markets.isBorrowingPaused": false,
   ...pricesOf(100n),
-  "rateModel.borrowRateView": 0n,
+  "rateModel.borrowRate": 0n,
   "markets.claimableIncome": 0n,
   "markets.flaggedAt": 0n,
   "markets.lastStep": { storedScaled: MaxUint256, steppedAt: NOW },

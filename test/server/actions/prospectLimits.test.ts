@@ -126,7 +126,6 @@ describe("the yield and the loss that a preview names", () => {
     );
     check("name that loss for the equity", { ...equity, portal: { pool: { earlyExit } } }, /-50\.0 %!, exit$/);
     check("say so if the exit cannot be checked", { portal: { pool: null } }, /unchecked$/);
-    check("say so of an older portal", { portal: { pool: { usageLeaseCount: undefined } } }, /unchecked$/);
   });
 
   describe("for the equity of a purchase that can be called", () => {

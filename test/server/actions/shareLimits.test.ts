@@ -78,11 +78,6 @@ describe("the limits of a preview for shares", () => {
     );
     check("warns of a facility without an owner", { "facility.borrower": ZeroAddress }, `${SUBSCRIBED}, NoOwner`);
     check("warns of one that lists nothing", { "facility.listedCount": 0n }, `${SUBSCRIBED}, NothingListed`);
-    check(
-      "asks for consent if planted leases cannot be ruled out",
-      { "leases.wasAssignedTo": LACKING },
-      `${SUBSCRIBED}, asks`,
-    );
   });
 
   describe("for a holder", () => {

@@ -4,7 +4,7 @@ import { startKeeper } from "../../../server/keeper/keeper.ts";
 import { demandFeeWithin } from "../../../server/keys/gasSigner.ts";
 import { Gate__factory } from "../../../types/factories/compliance/Gate__factory.ts";
 import { MockToken__factory } from "../../../types/factories/mocks/MockToken__factory.ts";
-import { contractsAt, send } from "../../../server/protocol/contracts.ts";
+import { contractsAt, releasedInterfaces, send } from "../../../server/protocol/contracts.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import { domainOf, structOf } from "../../../server/protocol/typed.ts";
 import { waitText } from "../../../server/protocol/waits.ts";
@@ -113,8 +113,9 @@ describe("keeper of the markets", function () {
     const capital = cast.keeper.address;
     const unknown = Object.assign(makeError("reverted", "CALL_EXCEPTION"), { data: "0x" });
     const runner = { provider, call: () => Promise.reject(unknown) };
+    const released = { runner, interface: releasedInterfaces().markets };
     const older = new Proxy(Object.create(null) as typeof own.markets, {
-      get: (_, name) => (name === "runner" ? runner : (Reflect.get(own.markets, name) as unknown)),
+      get: (_, name) => Reflect.get(name in released ? released : own.markets, name) as unknown,
     });
     for (const markets of [own.markets, older]) {
       expect(await run(startKeeper({ ...own, markets, classPrice: dear }, deployment, { capital }))).to.deep.equal([]);

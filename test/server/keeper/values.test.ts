@@ -3,6 +3,7 @@ import { id, ZeroAddress } from "ethers";
 
 import { startKeeper, type KeeperOptions } from "../../../server/keeper/keeper.ts";
 import { send, type Contracts } from "../../../server/protocol/contracts.ts";
+import { Valuation__factory } from "../../../types/factories/valuation/Valuation__factory.ts";
 import { createdIn, facilitySettings } from "../../../world/facility.ts";
 import {
   FREE,
@@ -101,7 +102,8 @@ describe("the keeper of values", function () {
     const wallet = s.cast.keeper.connect(s.provider);
     wallet.call = (request) =>
       s.provider.call(request.data?.startsWith(lacked) === true ? { ...request, data: "0x00000000" } : request);
-    const older = s.contracts.valuation.connect(wallet);
+    // A mark asks only a handle that lacks today's own interface.
+    const older = Valuation__factory.connect(s.deployment.addresses.valuation, wallet);
     expect(await keeperOf({}, { ...s.contracts, valuation: older })()).to.deep.equal([`appraise ${s.facility}`]);
   });
 });

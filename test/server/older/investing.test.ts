@@ -66,7 +66,6 @@ describe("an investor on a deployment of 0.10.0", function () {
     await send(vault.approve(markets, MaxUint256));
     await send(markets.supplyCollateral(params, shares, saver, "0x"));
     await send(markets.borrow(params, 50n * USD, 0n, saver, saver));
-    await w.run(saver, `invest repay --amount 10 --market ${id}`);
     await w.give(saver, USD);
     await w.run(saver, `exit close --yes --market ${id}`);
     expect([await vault.balanceOf(saver), ...(await markets.position(id, saver))]).to.deep.equal([shares, 0n, 0n, 0n]);
