@@ -25,13 +25,20 @@ const parts = {
 };
 export const make = (name, props) => h(parts[name], props);`;
 
+const ADDRESS = `0x${"1".repeat(40)}`;
 const MARKET = {
   id: "m",
   symbol: "A",
   facility: null,
   isInDeployment: true,
   takesBids: true,
-  params: { loanToken: "usd", collateralToken: "t", lltv: String(5n * 10n ** 17n) },
+  params: {
+    loanToken: ADDRESS,
+    collateralToken: ADDRESS,
+    oracle: ADDRESS,
+    irm: ADDRESS,
+    lltv: String(5n * 10n ** 17n),
+  },
   priceScaled: String(PRICE_SCALE),
   fullBonusWad: "0",
   totalSupplyAssets: "1000000000",
@@ -48,7 +55,7 @@ function listAnswers(isOlder: boolean): KeptAnswers {
   const state = isOlder ? "closed" : "open";
   const summary = { modules: { lending: state, spot: state }, usedModules: ["lending"], chainTimeAt: "1800000000" };
   return [
-    [["api", "/v1/deployment"], { data: { addresses: isOlder ? { vault: "0x1" } : {} } }],
+    [["api", "/v1/deployment"], { data: { addresses: isOlder ? { vault: ADDRESS } : {} } }],
     [["api", "/v1/summary"], { data: summary }],
   ];
 }
