@@ -18,15 +18,16 @@ export async function findUnexplainedBreaks(release: string): Promise<string[]> 
 
 /**
  * A part is shown if one page has all its terms as code. Its step is a row of a table above the last release's entry,
- * which has those terms, and whose last cell is not empty.
+ * which names the part itself, and whose last cell is not empty. So one row serves a flag of many commands.
  */
 export function selectUnexplained(found: readonly Break[], docs: readonly string[], changelog: string): string[] {
   const shown = docs.map(extractCode);
   const [unreleased = ""] = changelog.split(`\n## ${LAST_RELEASE}`);
   const steps = (unreleased.match(/^\|.*\| *[^\s|][^|]*\|$/gm) ?? []).map(extractCode);
-  const isIn = (texts: readonly string[], { terms }: Break) =>
-    texts.some((text) => terms.every((term) => hasTerm(text, term)));
-  return found.filter((one) => isIn(shown, one) && !isIn(steps, one)).map(({ text }) => text);
+  return found
+    .filter(({ terms }) => shown.some((page) => terms.every((term) => hasTerm(page, term))))
+    .filter(({ terms }) => !steps.some((row) => hasTerm(row, terms.at(-1)!)))
+    .map(({ text }) => text);
 }
 
 const extractCode = (markdown: string) => (markdown.match(/```[^]*?```|`[^`]+`/g) ?? []).join(" ");
