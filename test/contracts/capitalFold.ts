@@ -74,8 +74,10 @@ export interface FacilityFold {
   fee: FeeTerms;
   paymentCount: bigint;
   firstPaymentAt: bigint;
-  /** The total rent that the facility had been paid when the last date was run. */
+  /** The total rent that the facility had been paid when the last date was run, less what that date set aside. */
   countedRent: bigint;
+  /** The rent that a late date sets aside for later dates while it runs. */
+  laterRent: bigint;
   classes: ClassFold[];
   lots: Set<bigint>;
   lotChanges: bigint;
@@ -116,6 +118,7 @@ export class Fold {
       firstPaymentAt,
       paymentCount: 0n,
       countedRent: 0n,
+      laterRent: 0n,
       feeDue: 0n,
       lots: new Set<bigint>(),
       lotChanges: 0n,
@@ -266,11 +269,15 @@ export class Fold {
       case "StepPaid":
         this.payStep(facility, args);
         break;
+      case "SetAside":
+        facility.laterRent = args["rentAssets"]!;
+        break;
       case "PaymentMade":
         facility.periodStartAt = args["dueAt"]!;
         facility.paymentCount += 1n;
-        facility.countedRent = this.rentOf(facility);
-        [facility.collections, facility.reserve] = [facility.principal, args["reserveAssets"]!];
+        facility.countedRent = this.rentOf(facility) - facility.laterRent;
+        [facility.collections, facility.reserve] = [facility.principal + facility.laterRent, args["reserveAssets"]!];
+        facility.laterRent = 0n;
         facility.trapped = args["trappedAssets"]!;
         break;
       case "InterestMissed":
@@ -340,10 +347,13 @@ export class Fold {
    * What each class would get of `assets` in enforcement: first the fee up to its cap, then each senior class in full.
    */
   enforcement(facility: FacilityFold, assets: bigint, nowAt: bigint): bigint[] {
-    const { cap, fixed, bps } = facility.fee;
-    const isDue = facility.state >= PERFORMING && nowAt >= monthsAfter(facility.firstPaymentAt, facility.paymentCount);
+    const { fixed, bps } = facility.fee;
+    const isDue = (count: bigint) => nowAt >= monthsAfter(facility.firstPaymentAt, facility.paymentCount + count);
+    let dueCount = 0n;
+    while (facility.state >= PERFORMING && isDue(dueCount)) ++dueCount;
+    const cap = facility.fee.cap * max(1n, dueCount);
     const rent = this.rentOf(facility) - facility.countedRent;
-    const feeDue = facility.feeDue + (isDue ? fixed + (rent * bps) / 10_000n : 0n);
+    const feeDue = facility.feeDue + (dueCount > 0n ? fixed * dueCount + (rent * bps) / 10_000n : 0n);
     let left = less(assets, min(feeDue, cap));
     const gets = facility.classes.slice(0, -1).map(({ outstanding }, classIndex) => {
       const got = min(left, outstanding + this.accrued(facility, classIndex, nowAt));
