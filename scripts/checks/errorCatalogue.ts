@@ -2,7 +2,7 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ErrorFragment } from "ethers";
 
-import { INTERFACES } from "../../server/protocol/contracts.ts";
+import { listErrors } from "../../server/protocol/contracts.ts";
 import { ALL_REFUSALS } from "../../server/wording/refusals/explain.ts";
 import { INTERNAL } from "../../server/wording/refusals/explanations/internal.ts";
 import { thrownIn, type Thrown } from "./thrownErrors.ts";
@@ -28,11 +28,11 @@ export const INTERNAL_CODES = new Map(
 
 let known: KnownError[] | undefined;
 
-/** The errors of this project, sorted by code. */
+/** The errors of this project, also those of an older deployment's contracts, sorted by code. */
 export function knownErrors(): KnownError[] {
   if (known !== undefined) return known;
   const fragments = new Map<string, ErrorFragment>();
-  for (const face of Object.values(INTERFACES)) face.forEachError((error) => fragments.set(error.format(), error));
+  for (const error of listErrors()) if (!fragments.has(error.format())) fragments.set(error.format(), error);
   const thrown = globSync("{server,web,world}/**/*.{ts,tsx}", { cwd: ROOT })
     .filter((path) => !path.startsWith("server/wording/refusals/"))
     .sort()
@@ -82,7 +82,7 @@ const IMPERATIVES = `add agree allow approve ask attest begin bid borrow build b
   present preview price propose publish put raise read record refinance register release reload remove rename renew rent
   repair repay repeat replace report request resolve restart restore retire run save say see select sell send set settle shorten sign
   sort split start stop store submit subscribe switch synchronise take tell trade transfer try unlock unpack unset
-  update upgrade use wait withdraw write`;
+  update upgrade use verify wait withdraw write`;
 const CLAUSE_START = String.raw`(?:^|[.;:?,/]\]? |\[|\b(?:so|or|then) )`;
 /** What follows a word such as "lease" or "list" when it is the subject and not a verb. */
 const AS_NOUN = String.raw`(?:\{\w+\} )?(?:is|has|was|does|of|\w+s the)\b`;

@@ -26,6 +26,7 @@ export function errorsPage(): string {
   return [
     INTRODUCTION,
     "## Contracts\n",
+    "Some of these, such as the vault's, come only from [an older deployment](../guide/running/upgrading.md#older-contracts).\n",
     table(
       ["error", "meaning and remedy", "selector and arguments"],
       byMessage(ofContracts).map(([message, alike]) => [codesOf(alike), message, alike.map(signatures).join("<br>")]),

@@ -1,8 +1,8 @@
 /** Errors that no input to a command, the API or the portal causes, by the reason why. */
 export const INTERNAL = {
   "Only another contract of the deployment makes the call": `
-    AccessManagerUnauthorizedConsume ClassToken_NoShares ClassToken_NotFacility ClassToken_NotListed
-    ClassToken_TooMuchIncome Facility_ClaimNotBacked Lease_NotCreditor Lease_NotLinked`,
+    AccessManagerUnauthorizedConsume AdaptiveRate_NotMarkets ClassToken_NoShares ClassToken_NotFacility
+    ClassToken_NotListed ClassToken_TooMuchIncome Facility_ClaimNotBacked Lease_NotCreditor Lease_NotLinked`,
   "It checks constants and steps with which Rackbond itself sets contracts up": `
     AccessManagerInvalidInitialAdmin Bonds_BadShares Bonds_UnbondingTooLong Bonds_UnbondingTooShort
     ComputeIndex_BadLimits Disputes_BadSettings Disputes_UnbondingTooShort FailedDeployment Faults_NotCreating

@@ -1,6 +1,6 @@
 /** The vault of a deployment of 0.10.0 or earlier, which `exit` and `govern` can still call. */
 export const OLDER_VAULT = {
-  "ERC4626ExceededMaxDeposit Vault_NoShares Vault_OverLimit Vault_Paused Vault_SeniorsShort Vault_TooFewShares":
+  "Vault_NoShares Vault_OverLimit Vault_Paused Vault_SeniorsShort Vault_TooFewShares":
     "The vault does not take this deposit. Its deployment takes no new business, so use a new one.",
   Vault_BatchOpen: "The batch still collects redemption requests. Try again from {fillableAt} on.",
   Vault_CapNotHigher: "The new cap is not above the present one. Give a higher cap, or use `lowerCap`.",
