@@ -5,7 +5,7 @@ import { at, INTEREST, PRINCIPAL, RESIDUAL } from "./facilityWorld.ts";
 import { MODEL } from "./reports.ts";
 
 /** A raise of 600,000 + 200,000 + 200,000 that lists new lots from 4 on. Bob and Carol share class B. */
-export async function raised(w: CapitalFixture, costs: bigint[], letFirst?: () => Promise<bigint>) {
+export async function raised(w: CapitalFixture, costs: bigint[], letFirst?: () => Promise<bigint>, hasTerms = true) {
   const { registry, sponsor, facilities, ethers } = w;
   const listings = costs.map((_, i) => ({ lotId: 4 + i, leaseId: 0n }));
   for (const [i, cost] of costs.entries()) {
@@ -76,7 +76,7 @@ export async function raised(w: CapitalFixture, costs: bigint[], letFirst?: () =
     bonds: ZeroAddress,
   };
   const facility = await ethers.getContractAt("Facility", await facilities.createWithTerms.staticCall(settings, terms));
-  await facilities.createWithTerms(settings, terms);
+  await (hasTerms ? facilities.createWithTerms(settings, terms) : facilities.create(settings));
   const token = await ethers.getContractAt("ClassToken", await facility.classToken(B));
   for (const [i, who] of [w.alice, w.carol, w.dave].entries()) {
     await w.asset.connect(who).approve(facility, MaxUint256);
