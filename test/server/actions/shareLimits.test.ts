@@ -131,6 +131,7 @@ describe("the limits of a preview for shares", () => {
       deployment: OLDER_DEPLOYMENT,
       ...tokenOf("vault", "V"),
       "vault.balanceOf": 0n,
+      "vault.requestIds": [],
       ...position({}),
       "senior.successorOf": at("me"),
       "vault.successorOf": at("me"),
