@@ -27,6 +27,9 @@ const OPENINGS: Readonly<Record<string, Rule>> = {
   "vault.raiseCap": true,
   "vault.subscribe": true,
   "vault.buy": true,
+  "vault.resume": true,
+  // It can start an auction of the vault's claim, whose price falls to nothing, and in which no command bids.
+  "vault.closeClass": true,
   // The same call changes the price feed of a listed token, which a running deal can need.
   "currencies.list": async ([token], { contracts, deployment }) =>
     (await listingOf(contracts, deployment, token as string)) === undefined,

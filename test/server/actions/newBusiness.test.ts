@@ -39,7 +39,7 @@ describe("new business", () => {
       (one) => !isOffered(one, { isOpen: () => true, isInUse: () => true, isOlder: true }),
     );
     expect(hidden.map(({ name }) => name)).to.have.members(
-      "subscribe supply borrow offer resume rent order fill bid site correct open announce join commit".split(" "),
+      "subscribe supply borrow offer resume rent order bid correct take-lien open announce join commit".split(" "),
     );
   });
 });
@@ -106,11 +106,11 @@ describe("a deployment of 0.10.0", function () {
     )[0]!.args;
     s.write("new.csv", `uuid,hostname,node_point\n${NEW_GPU},host,0x04${x.slice(2)}${y.slice(2)}\n`);
     for (const line of [
-      "operator site --country FI --grid-zone FI",
       "operator register --site 1 --devices new.csv --model H100 --cost 100 --commissioned 2025-12-01",
       `operator correct --lot ${FREE} --cost 100`,
       `operator pledge --lot ${FREE}`,
       `operator pledge --lot ${FREE} --holder ${sponsor.address}`,
+      `operator take-lien --lot ${FREE}`,
       `operator borrow --lot ${FREE}`,
       drafting(),
       `${drafting()} --dry-run`,
@@ -138,6 +138,12 @@ describe("a deployment of 0.10.0", function () {
     s.write("seen.csv", `uuid\n${NEW_GPU}\n`);
     await s.done(s.cast.auditor, "auditor inventory --lot 1 --list seen.csv");
     expect(await s.contracts.registry.evidenceClass(1)).to.be.above(0n);
+  });
+
+  it("lets an operator register a site, to which a pledged or bought lot may have to move", async () => {
+    const count = await s.contracts.registry.siteCount();
+    await s.done(s.cast.operator, "operator site --country FI --grid-zone FI");
+    expect(await s.contracts.registry.siteCount()).to.equal(count + 1n);
   });
 
   it("takes rent, and lets a holder sell", async () => {

@@ -28,7 +28,7 @@ export const UNGUARDED_VERBS = spellOut({
   archive: "check",
   auditor: "search hour payments energy reserves access statement statements publish papers withdraw",
   backup: "save restore",
-  compute: `list quote match allocations positions ssh stop prove cancel split resell transfer use assign refund
+  compute: `list quote match fill allocations positions ssh stop prove cancel split resell transfer use assign refund
     collect floor bond maintenance reclaim bastion buyers pause mark unmark waive settle`,
   credential: "request status present list sign decline revoke",
   deal: "report",
@@ -50,7 +50,7 @@ export const UNGUARDED_VERBS = spellOut({
   monitor: "init start report restate replace correct debt exclude export audit backup restore",
   multisig: "check sign-out",
   operator: `key models replace swap publish agents names hosts status compare advance price draw start-funding
-    start-performing retire move pass revoke-host bond unbond rebond take-lien release allow-move buy
+    start-performing retire move pass revoke-host bond unbond rebond site release allow-move buy
     withdraw collect`,
   "operator lease": `drafts withdraw show pay prepay renew terminate agree agree-curtailment settle default purchase
     hand-over end-purchase declare-related announce`,
