@@ -32,4 +32,6 @@ export async function writeReleasedTypes(root: string): Promise<void> {
       node16Modules: true,
     },
   });
+  // An event's arguments can be inferred only from the same declaration as that of today's contracts.
+  writeFileSync(join(root, "types/released/common.ts"), 'export type * from "../common.ts";\n');
 }

@@ -85,7 +85,7 @@ export interface SignedDigest {
   readonly maxPaidRay?: bigint;
 }
 
-/** Reads an order's signature as the exchange does. */
+/** Reads an order's signature as today's exchange or an older one does. */
 export function signedDigest(domain: Domain, order: Order, signature: string): SignedDigest {
   const size = dataLength(signature) - BOUND_SIZE;
   const mark = size < 0 ? undefined : dataSlice(signature, size + 32);

@@ -71,7 +71,7 @@ export function peerRoutes(app: Api, { peer, files }: PeerSources, laneOf: (requ
     { bodyLimit: MESSAGE_LIMIT_BYTES, schema: { hide: true, body: KeyRequestSchema } },
     async (request) => {
       const asked = { ...request.body, epoch: parseU64(request.body.epoch, "epoch") } as KeyRequest;
-      return await laneOf(request)(async () => await peer.keys?.(asked));
+      return await laneOf(request)(async () => await peer.keys(asked));
     },
   );
 

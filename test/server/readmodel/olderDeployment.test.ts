@@ -45,7 +45,7 @@ describe("the API on a deployment of 0.10.0", () => {
   let saver: Wallet;
 
   const as = (wallet: Wallet) => contractsAt(world.deployment.addresses, wallet.connect(world.provider));
-  const post = async <T>(wallet: Wallet, path: string, json: object) => {
+  const post = async <T>(wallet: Wallet, path: string, json: object): Promise<{ body: T; outcome: string }> => {
     await program.follow();
     const cookie = await signedIn(program, wallet);
     const { status, body } = await postAs<T & Partial<Problem>>(program, cookie, path, JSON.stringify(json));

@@ -79,7 +79,7 @@ describe("oracles with sealed readings", () => {
       const holder = proposerOf(E, 1n);
       const failing = (peer: Peer): Peer => ({
         ...peer,
-        keys: (request) => (askedCount++ < failureCount ? Promise.reject(new Error("reset")) : peer.keys!(request)),
+        keys: (request) => (askedCount++ < failureCount ? Promise.reject(new Error("reset")) : peer.keys(request)),
       });
       const oracles = await stage.startOracles({
         roundMs: 60_000,
@@ -152,14 +152,14 @@ describe("oracles with sealed readings", () => {
 
     const [own, other] = [newClaim(E), newClaim(E)];
     const request = { ...own.claim, signature: await asker.signClaim(own.claim), hashes: [SECRET, sent.hash] };
-    const answer = (await holder.peer.keys!(request))!;
+    const answer = (await holder.peer.keys(request))!;
     expect(own.read(answer)).to.deep.equal([undefined, sent.key]);
     expect(() => other.read(answer)).to.throw("Peer_NoKeys");
 
     const domain = ballotDomain(BigInt(stage.chain.chainId), stage.world.deployment.addresses.telemetry);
     const signature = new Wallet(SECRET).signingKey.sign(keccak256(claimPreimage(domain, own.claim))).serialized as Hex;
     for (const change of [{ signature }, other.claim, { epoch: E + 1n }])
-      expect(await holder.peer.keys!({ ...request, ...change }).catch(String)).to.contain("Quorum_UnknownSigner");
+      expect(await holder.peer.keys({ ...request, ...change }).catch(String)).to.contain("Quorum_UnknownSigner");
   });
 
   it("refuse what does not open, or is false inside, on both ways in", async () => {
