@@ -1,4 +1,4 @@
-import { concat, dataLength, dataSlice, id, toBeHex, type TypedDataDomain, type TypedDataField } from "ethers";
+import { concat, id, toBeHex, type TypedDataDomain, type TypedDataField } from "ethers";
 import { ShareExchange__factory } from "../../types/factories/exchange/ShareExchange__factory.ts";
 import type { Hex } from "./bytes.ts";
 import type { Order } from "./fill.ts";
@@ -25,9 +25,6 @@ export const BOUND_MARK = id("Rackbond Exchange: bound order") as Hex;
 /** The types and the mark of an order whose limit covers principal and income. */
 export const PAID_ORDER = extendedStruct(ORDER, "PaidBoundOrder", { name: "maxPaidRay", type: "uint256" });
 export const PAID_MARK = id("Rackbond Exchange: order bound to all payments") as Hex;
-
-/** The bytes after the signature in a bound order: the limit and the mark. */
-const BOUND_SIZE = 64;
 
 /** The id of an order, bound or not. For a plain order it is also the digest that its maker signs. */
 export function orderHash(domain: Domain, order: Order): Hex {
@@ -71,29 +68,4 @@ export async function signPaidOrder(
 /** A signature of a bound order as the exchange takes it. */
 export function boundSignature(signature: string, maxRay: bigint, mark = BOUND_MARK): Hex {
   return concat([signature, toBeHex(maxRay, 32), mark]) as Hex;
-}
-
-/**
- * The digest that a maker signed, and its signature. They are checked against the key of the maker's account, or by its
- * wallet.
- */
-export interface SignedDigest {
-  readonly digest: Hex;
-  readonly signature: Hex;
-  /** A bound order has one of these limits, and a plain order none. */
-  readonly maxRepaidRay?: bigint;
-  readonly maxPaidRay?: bigint;
-}
-
-/** Reads an order's signature as today's exchange or an older one does. */
-export function signedDigest(domain: Domain, order: Order, signature: string): SignedDigest {
-  const size = dataLength(signature) - BOUND_SIZE;
-  const mark = size < 0 ? undefined : dataSlice(signature, size + 32);
-  if (mark !== BOUND_MARK && mark !== PAID_MARK)
-    return { digest: orderHash(domain, order), signature: signature as Hex };
-  const maxRay = BigInt(dataSlice(signature, size, size + 32));
-  const [struct, limit] =
-    mark === PAID_MARK ? [PAID_ORDER, { maxPaidRay: maxRay }] : [BOUND_ORDER, { maxRepaidRay: maxRay }];
-  const digest = structDigest(struct, domain, { ...order, ...limit });
-  return { digest, signature: dataSlice(signature, 0, size) as Hex, ...limit };
 }

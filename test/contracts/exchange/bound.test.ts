@@ -5,12 +5,12 @@ import {
   boundSignature,
   PAID_MARK,
   PAID_ORDER,
-  signedDigest,
   signPaidOrder,
   type Order,
 } from "../../../server/protocol/order.ts";
 import { USD } from "../facilityWorld.ts";
 import { ethers, networkHelpers, PRICE, SHARES, stage, STATUS, type Stage } from "../exchangeWorld.ts";
+import { signedDigest } from "../signedDigest.ts";
 
 const { MaxUint256 } = ethers;
 

@@ -1,9 +1,10 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
-import { orderHash, ORDER, signedDigest, signOrder, type Order } from "../../../server/protocol/order.ts";
+import { orderHash, ORDER, signOrder, type Order } from "../../../server/protocol/order.ts";
 import { domainSeparator } from "../../../server/protocol/typed.ts";
 import { USD } from "../facilityWorld.ts";
 import { ethers, networkHelpers, PRICE, SHARES, stage, STATUS, type Stage } from "../exchangeWorld.ts";
+import { signedDigest } from "../signedDigest.ts";
 
 const ORDER_OF_CURVE = 0xfffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141n;
 

@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import type { ActionContext, LateStep } from "../../../server/actions/action.ts";
 import { amountsAt, orderPlan } from "../../../server/actions/trading/orders.ts";
-import { signedDigest } from "../../../server/protocol/order.ts";
 import type { SignedOrder } from "../../../server/schemas/exchange.ts";
 import { USD } from "../../contracts/facilityWorld.ts";
 import { ANY_FACTORY, networkHelpers, stage } from "../../contracts/exchangeWorld.ts";
+import { signedDigest } from "../../contracts/signedDigest.ts";
 
 // Checks what an account signs for an order against the contracts. Requests to the API are only recorded.
 

@@ -8,10 +8,11 @@ import { fund } from "../../../world/seed.ts";
 import { actorsOf } from "../../../world/actors.ts";
 import { send } from "../../../server/protocol/contracts.ts";
 import { SignedOrderSchema } from "../../../server/schemas/exchange.ts";
-import { orderHash, signedDigest, type Order } from "../../../server/protocol/order.ts";
+import { orderHash, type Order } from "../../../server/protocol/order.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
 import { FIRST_EPOCH, FIRST_PAYMENT_AT, readingOf, startStage, wire, type Stage } from "../../worlds/withOracles.ts";
 import { runShell } from "../../worlds/commands.ts";
+import { signedDigest } from "../../contracts/signedDigest.ts";
 
 // The commands of an investor that need only a chain. test/e2e/investorGuide.test.ts follows the guide, with a portal.
 
