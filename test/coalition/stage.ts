@@ -5,7 +5,7 @@ import { openExchange } from "../contracts/capitalExchange.ts";
 import { openMarkets } from "../contracts/capitalPlaces.ts";
 import { A, DAY, FUNDED_AT, PARTS, R, UNIT, type CapitalStage } from "../contracts/capitalStage.ts";
 import type { Signer } from "../contracts/capitalValues.ts";
-import { FOREVER, US } from "../contracts/facilityWorld.ts";
+import { US } from "../contracts/facilityWorld.ts";
 import { MODEL } from "../contracts/reports.ts";
 import { openCompute } from "./compute/stage.ts";
 import { ADVANCE_BPS, createDeal, LETTING_RULES, type Offer } from "./deals.ts";

@@ -10,7 +10,6 @@ import type { network } from "hardhat";
 export type Ethers = Awaited<ReturnType<typeof network.create>>["ethers"];
 export type Signer = Awaited<ReturnType<Ethers["getSigners"]>>[number];
 
-const DAY = 86_400;
 const QUOTE = structOf(ComputeIndex__factory.abi, "fix", "quotes");
 
 export const MAX_AGE_SEC = 26 * 3_600;

@@ -6,7 +6,7 @@ import { sshKeyIn } from "../../protocol/compute/sshKey.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { badValue } from "../../wording/typed.ts";
 import { addressTexts } from "../../wording/typedAddress.ts";
-import { defineAction, type ActionContext, type Effect, type Field, type Input, type Plan } from "../action.ts";
+import { defineAction, type Effect, type Field, type Input, type Plan } from "../action.ts";
 import { addressField, addressIn, optional, textField } from "../fields.ts";
 import { countField } from "../quantities.ts";
 import { bookOf, handOverOf, headOf, seriesOf } from "./book.ts";
@@ -77,7 +77,7 @@ function bastionOf({ bastion, hostKey, daemon, ...stated }: Input<typeof BASTION
 }
 
 /** The last argument of `issueHosted`; undefined for an offer without a bastion. */
-export async function hostingOf(context: ActionContext, input: Input<typeof HOSTING>) {
+export function hostingOf(input: Input<typeof HOSTING>) {
   const { bastion, hostKey, daemon, gpusPerHost, buyers } = input;
   const stated = MACHINE_PARTS.find((part) => input[part] !== undefined);
   if ((bastion ?? hostKey ?? daemon ?? gpusPerHost ?? buyers ?? stated) === undefined) return undefined;
@@ -103,7 +103,7 @@ function bastionEffects({ endpoint, hostKey, daemon }: ReturnType<typeof bastion
   ];
 }
 
-export function hostingEffects(hosting: NonNullable<Awaited<ReturnType<typeof hostingOf>>>): Effect[] {
+export function hostingEffects(hosting: NonNullable<ReturnType<typeof hostingOf>>): Effect[] {
   return [
     { label: HOSTING.gpusPerHost.label, after: String(hosting.hostGpuCount) },
     ...bastionEffects(hosting.bastion),

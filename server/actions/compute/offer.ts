@@ -182,7 +182,7 @@ export const OFFER = defineAction({
       minAssets: offer.floor ?? limitsFor(offer.price).floor,
       centsPerMWh: [...(offer.powerPrice ?? powerPricesIn("0"))],
     };
-    const hosting = await hostingOf(context, offer);
+    const hosting = hostingOf(offer);
     const neededAssets = bondOf(offer);
     const bondAssets = offer.bond ?? neededAssets;
     // The market checks this after it has taken the bond, so a trial without an allowance would not find it.

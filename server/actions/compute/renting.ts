@@ -21,7 +21,7 @@ import { optional, switchField } from "../fields.ts";
 import { amount, figureText, sentence, time } from "../figures.ts";
 import { leading } from "../ranks.ts";
 import { KEY_FAULTS } from "./accessKey.ts";
-import { bookOf, factsOf, handOverOf, hasTenthFee, marketOf, seriesOf, type RightFacts } from "./book.ts";
+import { bookOf, factsOf, handOverOf, marketOf, seriesOf, type RightFacts } from "./book.ts";
 import { purchasePlan, type Purchase } from "./buying.ts";
 import { ALLOCATION, gpusField, KEY, LIMIT, RIGHT, SERIES, SPAN, spanOf } from "./fields.ts";
 import { eventsIn, LABELS, marketPlan, numbered } from "./plan.ts";

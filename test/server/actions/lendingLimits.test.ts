@@ -9,7 +9,6 @@ import { PRICE_SCALE } from "../../../server/model/market.ts";
 import { RAY, WAD } from "../../../server/protocol/units.ts";
 import {
   DAY,
-  DEPLOYMENT,
   OLDER_DEPLOYMENT,
   HOUR,
   LACKING,

@@ -10,7 +10,6 @@ import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import { CAUTION_WORDS } from "../../../server/protocol/financing/cautions.ts";
 import {
   DEPLOYMENT,
-  LACKING,
   MARKET,
   OLDER_DEPLOYMENT,
   argumentsOf,

@@ -45,10 +45,15 @@ describe("the API on a deployment of 0.10.0", () => {
   let saver: Wallet;
 
   const as = (wallet: Wallet) => contractsAt(world.deployment.addresses, wallet.connect(world.provider));
-  const post = async <T>(wallet: Wallet, path: string, json: object): Promise<{ body: T; outcome: string }> => {
+  const post = async (wallet: Wallet, path: string, json: object) => {
     await program.follow();
     const cookie = await signedIn(program, wallet);
-    const { status, body } = await postAs<T & Partial<Problem>>(program, cookie, path, JSON.stringify(json));
+    const { status, body } = await postAs<Partial<Problem & OrderRecord & LeaseDraft> & { result?: unknown }>(
+      program,
+      cookie,
+      path,
+      JSON.stringify(json),
+    );
     return { body, outcome: `${status} ${body.code ?? ""}`.trim() };
   };
 
@@ -74,7 +79,7 @@ describe("the API on a deployment of 0.10.0", () => {
   it("serves each contract's logs as the node does, and reads the appraisals", async () => {
     for (const [name, address] of deployedContracts(world.deployment.addresses)) {
       const params = [{ address, fromBlock: "0x0", toBlock: "latest" }];
-      const { body } = await post<{ result: unknown }>(saver, "/v1/chain/reads", { method: "eth_getLogs", params });
+      const { body } = await post(saver, "/v1/chain/reads", { method: "eth_getLogs", params });
       expect(body.result, name).to.deep.equal(await world.provider.send("eth_getLogs", params));
     }
     const [newest] = (await getJson<Page<Appraisal>>(program, `/v1/facilities/${facility}/values`)).items;
@@ -126,7 +131,7 @@ describe("the API on a deployment of 0.10.0", () => {
     const domain = domainOf(await exchange.eip712Domain());
     const signature = await signOrder(maker, domain, { ...named, ...amounts, maxFeeBps: 100n }, 0n);
     const texts = Object.fromEntries(Object.entries(amounts).map(([name, value]) => [name, String(value)]));
-    const { body } = await post<OrderRecord>(maker, "/v1/orders", {
+    const { body } = await post(maker, "/v1/orders", {
       order: { ...named, ...texts, maxFeeBps: 100 },
       signature,
     });
@@ -186,7 +191,7 @@ describe("the API on a deployment of 0.10.0", () => {
       documentHash: id("contract"),
       salt: id("salt"),
     });
-    const draft = (terms: LeaseTermsJson) => post<LeaseDraft>(operator, "/v1/lease-drafts", { terms });
+    const draft = (terms: LeaseTermsJson) => post(operator, "/v1/lease-drafts", { terms });
     const sign = async ({ draftId, terms }: LeaseDraft) => {
       const signature = await signTerms(lessee, domainOf(await leases.eip712Domain()), terms);
       return (await post(lessee, `/v1/lease-drafts/${draftId}/signature`, { signature })).outcome;
