@@ -1,4 +1,4 @@
-import { answerOrRefusal } from "../protocol/contracts.ts";
+import { answerOr, answerOrRefusal } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { BPS } from "../protocol/units.ts";
 import { stateOf } from "./places.ts";
@@ -9,38 +9,53 @@ import { readVaultStake, type HeldVault } from "./vaultStake.ts";
 
 // The way out of an older deployment's vault. No keeper serves a vault, so a depositor does all of its work.
 
-/** Asks the vault to buy all of the account's shares back, has it pay as far as it can, and takes the money. */
-export async function leaveVault(exit: Exit, held: HeldVault): Promise<void> {
-  const isWaiting = async () => (await readVaultStake(held.vault, exit.account)).waitingShares > 0n;
-  await claimCancelled(exit, held);
-  await request(exit, held);
-  if (await isWaiting()) await prepare(exit, held);
+/**
+ * Asks the vault to buy all of the account's shares back, has it pay as far as it can, and takes the money. With another
+ * `controller`, it works on the requests that this address has made.
+ */
+export async function leaveVault(exit: Exit, held: HeldVault, controller = exit.account): Promise<void> {
+  const isWaiting = async () => (await readVaultStake(held.vault, controller)).waitingShares > 0n;
+  const isOwner = await ownsRequests(exit, held, controller);
+  if (isOwner) await claimCancelled(exit, held, controller);
+  if (controller === exit.account) await request(exit, held);
+  if (await isWaiting()) {
+    if (exit.offerPlan !== undefined)
+      exit.remark?.(
+        `The vault pays only on values of the last two days. If signing takes longer, let any key run rackbond exit redeem --for ${controller}`,
+      );
+    await prepare(exit, held);
+  }
   while (await isWaiting()) if (!(await fulfil(exit, held))) break;
-  await take(exit, held);
+  if (isOwner) await take(exit, held, controller);
 }
 
-/** Takes back the shares of the account's waiting requests, and the money for those that are paid. */
-export async function cancelRequests(exit: Exit, held: HeldVault): Promise<void> {
+/** Takes back the shares of waiting requests, and the money for those that are paid. */
+export async function cancelRequests(exit: Exit, held: HeldVault, controller = exit.account): Promise<void> {
   const { vault } = held;
-  for (const { requestId, waitingShares } of (await readVaultStake(vault, exit.account)).requests) {
+  for (const { requestId, waitingShares } of (await readVaultStake(vault, controller)).requests) {
     if (waitingShares === 0n) continue;
     const text = `cancel your request ${requestId} in the vault, ${await describeWorth(exit, held, waitingShares)}`;
-    await attempt(exit, text, vault.cancelRedeemRequest.populateTransaction(requestId, exit.account));
+    await attempt(exit, text, vault.cancelRedeemRequest.populateTransaction(requestId, controller));
   }
-  await claimCancelled(exit, held);
-  await take(exit, held);
+  await claimCancelled(exit, held, controller);
+  await take(exit, held, controller);
+}
+
+/** The requests of a lost wallet stay under its address, and belong to its successor. The vault of 0.1.0 knows none. */
+async function ownsRequests({ account }: Exit, { vault }: HeldVault, controller: string): Promise<boolean> {
+  return controller === account || (await answerOr(vault.successorOf(controller), undefined)) === account;
 }
 
 async function describeWorth(exit: Exit, { vault, asset }: HeldVault, shares: bigint): Promise<string> {
   return `last valued at ${exit.amount(await vault.convertToAssets(shares), asset)}`;
 }
 
-async function claimCancelled(exit: Exit, held: HeldVault): Promise<void> {
+async function claimCancelled(exit: Exit, held: HeldVault, controller: string): Promise<void> {
   const [{ account }, { vault }] = [exit, held];
-  for (const { requestId, cancelledShares } of (await readVaultStake(vault, account)).requests) {
+  for (const { requestId, cancelledShares } of (await readVaultStake(vault, controller)).requests) {
     if (cancelledShares === 0n) continue;
     const text = `take back the shares of your cancelled request ${requestId}, ${await describeWorth(exit, held, cancelledShares)}`;
-    await attempt(exit, text, vault.claimCancelRedeemRequest.populateTransaction(requestId, account, account));
+    await attempt(exit, text, vault.claimCancelRedeemRequest.populateTransaction(requestId, account, controller));
   }
 }
 
@@ -98,10 +113,9 @@ async function fulfil(exit: Exit, { vault, asset }: HeldVault): Promise<boolean>
   ]);
 }
 
-async function take(exit: Exit, { vault, asset }: HeldVault): Promise<void> {
-  const { account } = exit;
-  const shares = await vault.maxRedeem(account);
+async function take(exit: Exit, { vault, asset }: HeldVault, controller: string): Promise<void> {
+  const shares = await vault.maxRedeem(controller);
   if (shares === 0n) return;
-  const text = `take ${exit.amount(await vault.maxWithdraw(account), asset)} from the vault`;
-  await attempt(exit, text, vault.redeem.populateTransaction(shares, account, account));
+  const text = `take ${exit.amount(await vault.maxWithdraw(controller), asset)} from the vault`;
+  await attempt(exit, text, vault.redeem.populateTransaction(shares, exit.account, controller));
 }

@@ -16,6 +16,11 @@ export interface Verb {
   readonly run: (exit: Exit, choice: Choice) => Promise<void>;
 }
 
+/** Another address, on whose requests in the vaults `redeem` works. */
+export interface Serving {
+  readonly for?: string;
+}
+
 /** What a holder can do, on the command line and on the page. */
 export const VERBS: readonly Verb[] = [
   {
@@ -57,18 +62,18 @@ export const VERBS: readonly Verb[] = [
   },
 ];
 
-async function redeem(exit: Exit, choice: Choice): Promise<void> {
-  await refund(exit, choice);
-  if (choice.facility === undefined) await inEachVault(exit, leaveVault);
+async function redeem(exit: Exit, choice: Choice & Serving): Promise<void> {
+  if (choice.for === undefined) await refund(exit, choice);
+  if (choice.facility === undefined) await inEachVault(exit, (held) => leaveVault(exit, held, choice.for));
 }
 
 /** `redeem --cancel`: takes the account's waiting requests back from the vaults. */
-export function takeRequestsBack(exit: Exit): Promise<void> {
-  return inEachVault(exit, cancelRequests);
+export function takeRequestsBack(exit: Exit, { for: controller }: Serving = {}): Promise<void> {
+  return inEachVault(exit, (held) => cancelRequests(exit, held, controller));
 }
 
-async function inEachVault(exit: Exit, run: (exit: Exit, held: HeldVault) => Promise<void>): Promise<void> {
+async function inEachVault(exit: Exit, run: (held: HeldVault) => Promise<void>): Promise<void> {
   const vaults = listVaults(exit);
   if (vaults.length === 0) exit.remark?.("This deployment has no vault");
-  for (const held of vaults) await run(exit, held);
+  for (const held of vaults) await run(held);
 }

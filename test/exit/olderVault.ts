@@ -57,6 +57,7 @@ export async function openOlderVault(closing: Closing) {
     /** Runs a command, and returns all that it printed. */
     async run(by: Wallet, line: string, expectedCode = 0) {
       const variables = {
+        HOME: w.folder,
         RACKBOND_DEPLOYMENT: "deployment.json",
         RACKBOND_RPC_URL: w.rpcUrl,
         RACKBOND_GAS_KEY: `plain:${by.privateKey}`,

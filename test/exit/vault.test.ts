@@ -86,6 +86,30 @@ describe("leaving the vault of an older deployment, with no keeper", function ()
     expect(await exit("redeem --cancel")).to.include("nothing to do");
   });
 
+  it("lets any key have the request of a Safe paid, and leaves the money to the Safe", async () => {
+    await send(vault.requestRedeem((await vault.balanceOf(saver)) / 100n, saver, saver));
+    await w.wait(2 * HOUR);
+    expect(await exit(`redeem --as ${saver.address} --safe-file safe.json`, 1)).to.include(`--for ${saver.address}`);
+    await exit(`redeem --for ${saver.address}`, 1, w.holder);
+    expect(await vault.maxWithdraw(saver)).to.be.above(10n * USD);
+  });
+
+  it("pays a lost wallet's request to its successor, in its place in the queue, or takes it back", async () => {
+    const shares = await vault.balanceOf(saver);
+    await send(vault.requestRedeem(shares, saver, saver));
+    await w.wait(2 * HOUR);
+    await send(w.contracts.classToken(w.place.classTokens[0]!).recover(saver, w.holder));
+    const redeeming = `redeem --for ${saver.address}`;
+    expect(await w.run(w.holder, `invest recover --lost ${saver.address}`)).to.include(`exit ${redeeming}`);
+    const hadAssets = await w.cashOf(w.holder);
+    await exit(redeeming, 1, w.holder);
+    expect((await w.cashOf(w.holder)) - hadAssets).to.be.above(99n * USD);
+    const waitingShares = await vault.pendingRedeemRequest(1, saver);
+    expect(waitingShares).to.be.above(shares / 2n);
+    await exit(`${redeeming} --cancel`, 0, w.holder);
+    expect([await vault.balanceOf(w.holder), await vault.pendingShares()]).to.deep.equal([waitingShares, 0n]);
+  });
+
   it("waits for the end of a suspension", async () => {
     await send(w.vaultOf(w.cast.admin).suspend());
     await exit("redeem", 1);

@@ -50,7 +50,7 @@ const TAKE_BACK: Verb = {
   name: "take back",
   about: "cancel your waiting requests in the vault, and keep the shares",
   choices: [],
-  run: takeRequestsBack,
+  run: (exit) => takeRequestsBack(exit),
 };
 
 let deployment: Deployment | undefined;

@@ -141,6 +141,7 @@ describe("the limits of a preview for shares", () => {
       income: /stay in the market/,
       debt: /debt becomes yours/,
       behind: /stay behind/,
+      queued: /exit redeem --for/,
     };
     const check = casesOf(usual, async ({ context }) =>
       outlineOf(await recoverWallet.plan(context, { class: SENIOR, lost: at("lost") }), KNOWN),
@@ -156,6 +157,11 @@ describe("the limits of a preview for shares", () => {
       "warns of shares that stay",
       { "vault.balanceOf": 1n, "vault.recover": refused("Vault_NotListed") },
       "behind",
+    );
+    check(
+      "warns of requests that stay",
+      { "vault.requestIds": [1n], "vault.successorOf": ZeroAddress, "vault.recover": refused("Vault_NotListed") },
+      "behind, queued",
     );
   });
 

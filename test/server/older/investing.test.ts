@@ -59,24 +59,6 @@ describe("an investor on a deployment of 0.10.0", function () {
     expect(await vault.balanceOf(w.holder)).to.equal(shares);
   });
 
-  it("recovers a lost wallet's paid, waiting and cancelled requests", async () => {
-    const vault = w.vaultOf(saver);
-    const shares = await vault.balanceOf(saver);
-    await send(vault.requestRedeem(shares / 2n, saver, saver));
-    await w.wait(3600);
-    await send(vault.fulfil());
-    await send(vault.requestRedeem(shares / 4n, saver, saver));
-    await send(vault.cancelRedeemRequest(2, saver));
-    const [readyAssets, hadAssets] = [await vault.maxWithdraw(saver), await w.cashOf(w.holder)];
-    const unpaidShares = shares - (await vault.maxRedeem(saver));
-    await send(w.contracts.classToken(w.place.classTokens[0]!).recover(saver, w.holder));
-    await w.run(w.holder, `invest recover --lost ${saver.address}`);
-    expect(readyAssets).to.be.above(99n * USD);
-    expect((await w.cashOf(w.holder)) - hadAssets).to.equal(readyAssets);
-    expect(await vault.balanceOf(w.holder)).to.be.closeTo(unpaidShares, 2n);
-    expect(await vault.pendingShares()).to.equal(0n);
-  });
-
   it("repays a loan against vault shares, and gets them back", async () => {
     const [vault, { markets }] = [w.vaultOf(saver), w.as(saver)];
     const shares = await vault.balanceOf(saver);
