@@ -1,6 +1,6 @@
 import { ZeroAddress } from "ethers";
 
-import { answerOr, answerOrRefusal, type Contracts } from "../protocol/contracts.ts";
+import { answerOrRefusal, type Contracts } from "../protocol/contracts.ts";
 import { FACILITY_STATES } from "../protocol/deal.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
 import { Refusal } from "../protocol/refusal.ts";
@@ -41,7 +41,6 @@ export const NEW_BUSINESS: Readonly<Record<string, "always" | Exception>> = {
   "compute buy": (_, { listing }: { listing?: unknown }) => listing !== undefined,
   "compute extend": (_, { right }: { right?: unknown }) => right !== undefined,
   "operator correct": "always",
-  "operator take-lien": "always",
   "power open": "always",
   "power announce": "always",
   "power join": "always",
@@ -72,17 +71,6 @@ export function demandRaised(chain: Chain, facility: string): Promise<void> {
 /** Refuses on an older deployment the lease of a lot that no lender needs. */
 export function demandLeasable(chain: Chain, lotId: bigint | string): Promise<void> {
   return demandUnless(chain, () => isFinanced(chain, lotId));
-}
-
-/** Refuses on an older deployment the first attestation of a lot that neither a lender nor a lessee needs. */
-export function demandAttestable(chain: Chain, lotId: bigint): Promise<void> {
-  const { registry, leases } = chain.contracts;
-  return demandUnless(chain, async () => {
-    for (const level of [1, 2]) if ((await registry.attestations(lotId, level)).expiresAt > 0n) return true;
-    // A repair deletes the lot's attestations.
-    if ((await answerOr(registry.changeCount(lotId), 1n)) > 0n) return true;
-    return (await leases.leaseOf(lotId)) !== 0n || (await isFinanced(chain, lotId));
-  });
 }
 
 async function demandUnless({ deployment }: Chain, isNeeded: () => boolean | Promise<boolean>): Promise<void> {

@@ -17,9 +17,9 @@ describe("the portal's list of actions", () => {
     );
   });
 
-  it("loses a subscription and a new site on an older deployment, and no way out", () => {
+  it("loses a subscription and a loan on an older deployment, and no way out", () => {
     const hidden = hiddenIf(false, true, true).map(({ group, name }) => `${group} ${name}`);
-    expect(hidden).to.include.members(["invest subscribe", "operator site", "power join"]);
+    expect(hidden).to.include.members(["invest subscribe", "invest borrow", "power join"]);
     const kept = CATALOGUE.map(({ group, name }) => `${group} ${name}`).filter((name) => !hidden.includes(name));
     expect(kept).to.include.members(["invest repay", "invest withdraw", "invest claim", "compute refund"]);
   });

@@ -2,7 +2,6 @@ import type { Block } from "ethers";
 
 import { demandReportRoom } from "../../actions/auditor/reportRoom.ts";
 import { compareRegistration, type Vouching } from "../../actions/auditor/vouching.ts";
-import { demandAttestable } from "../../actions/newBusiness.ts";
 import { nodeKeys } from "../../audit/lotRecord.ts";
 import { feeRulesOf } from "../../chain/fees.ts";
 import { connectFirst } from "../../chain/provider.ts";
@@ -91,7 +90,6 @@ export async function openLotChain(options: AttestOptions): Promise<LotChain | u
     // Read before anything is checked: if something changes after this, the registry refuses the attestation.
     const changeCount = await answerOr(contracts.registry.changeCount(lotIdOf(options)), undefined);
     const [chain, lotId] = [{ deployment, provider, contracts }, lotIdOf(options)];
-    await demandAttestable(chain, lotId);
     const points = await nodeKeys(chain);
     const newest = await provider.getBlock("latest");
     return {

@@ -23,13 +23,12 @@ const OPENINGS: Readonly<Record<string, Rule>> = {
   "markets.enableIrm": true,
   "markets.enableLltv": true,
   "markets.resumeBorrowing": true,
-  "vault.list": true,
+  // A lost wallet is recovered through a listed class, which needs no cap.
+  "vault.list": ([, , capAssets]) => capAssets > 0n,
   "vault.raiseCap": true,
   "vault.subscribe": true,
   "vault.buy": true,
   "vault.resume": true,
-  // It can start an auction of the vault's claim, whose price falls to nothing, and in which no command bids.
-  "vault.closeClass": true,
   // The same call changes the price feed of a listed token, which a running deal can need.
   "currencies.list": async ([token], { contracts, deployment }) =>
     (await listingOf(contracts, deployment, token as string)) === undefined,

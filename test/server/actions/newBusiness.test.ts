@@ -39,7 +39,7 @@ describe("new business", () => {
       (one) => !isOffered(one, { isOpen: () => true, isInUse: () => true, isOlder: true }),
     );
     expect(hidden.map(({ name }) => name)).to.have.members(
-      "subscribe supply borrow offer resume rent order bid correct take-lien open announce join commit".split(" "),
+      "subscribe supply borrow offer resume rent order bid correct open announce join commit".split(" "),
     );
   });
 });
@@ -69,8 +69,7 @@ describe("a deployment of 0.10.0", function () {
   /** The command ends with the guard's sentence, and has signed and handed over nothing. */
   async function expectRefused(by: Wallet, line: string) {
     const tape = { answers: new Map(), isRecording: true, upstream: s.portal };
-    const variables = { RACKBOND_AUDITOR_KEY: `plain:${by.privateKey}` };
-    const { code, said, signed } = await s.watch({ by, line, variables }, tape);
+    const { code, said, signed } = await s.watch({ by, line }, tape);
     expect(said, line).to.contain("Deployment_NoNewBusiness").and.contain("rackbond exit takes your money out");
     expect([code, signed], line).to.deep.equal([1, []]);
   }
@@ -100,7 +99,7 @@ describe("a deployment of 0.10.0", function () {
 
   it("refuses new hardware and new deals", async () => {
     await registerFreeLot();
-    const { operator, auditor, sponsor, lessees } = s.cast;
+    const { operator, sponsor, lessees } = s.cast;
     const { publicX: x, publicY: y } = (
       await s.contracts.registry.queryFilter(s.contracts.registry.filters.NodeRegistered())
     )[0]!.args;
@@ -110,16 +109,11 @@ describe("a deployment of 0.10.0", function () {
       `operator correct --lot ${FREE} --cost 100`,
       `operator pledge --lot ${FREE}`,
       `operator pledge --lot ${FREE} --holder ${sponsor.address}`,
-      `operator take-lien --lot ${FREE}`,
       `operator borrow --lot ${FREE}`,
       drafting(),
       `${drafting()} --dry-run`,
     ])
       await expectRefused(operator, line);
-    await expectRefused(
-      auditor,
-      `attest --lot ${FREE} --identities a.ndjson --tokens a.json --jwks b.json --nonce ${id("")}`,
-    );
     const lots = [{ model: "H100", gpus: 8, country: "US", cost: "200000", lease: { rent: "12000" } }];
     const classes = [{ principal: "50000", coupon: "8.25%" }];
     s.write("deal.json", { name: "own", start: "2026-03-01", termMonths: 24, lots, classes });
@@ -144,6 +138,13 @@ describe("a deployment of 0.10.0", function () {
     const count = await s.contracts.registry.siteCount();
     await s.done(s.cast.operator, "operator site --country FI --grid-zone FI");
     expect(await s.contracts.registry.siteCount()).to.equal(count + 1n);
+  });
+
+  it("lets a bank take a lien that was offered before the upgrade", async () => {
+    await registerFreeLot();
+    await send(as(s.cast.operator).registry.offerLien(FREE, s.investor));
+    await s.done(s.investor, `operator take-lien --lot ${FREE}`);
+    expect(await s.contracts.registry.lienHolder(FREE)).to.equal(s.investor.address);
   });
 
   it("takes rent, and lets a holder sell", async () => {

@@ -8,8 +8,7 @@ function spellOut(verbs: Record<string, string>): string[] {
 
 /** They can begin new business, so they or their plans call the guard themselves. */
 export const GUARDED_VERBS = spellOut({
-  "": "attest facility prospectus",
-  auditor: "inventory",
+  "": "facility prospectus",
   compute: "watch",
   deploy: "system facility version",
   exit: "move",
@@ -22,11 +21,11 @@ export const GUARDED_VERBS = spellOut({
 
 /** They read, serve a running deal or a monitor, or lead out. An older deployment must not refuse them. */
 export const UNGUARDED_VERBS = spellOut({
-  "": "profile deal agent gateway audit prove deadlines oracle intake keeper api notify",
+  "": "attest profile deal agent gateway audit prove deadlines oracle intake keeper api notify",
   agent: "check enrol",
   api: "rebuild",
   archive: "check",
-  auditor: "search hour payments energy reserves access statement statements publish papers withdraw",
+  auditor: "inventory search hour payments energy reserves access statement statements publish papers withdraw",
   backup: "save restore",
   compute: `list quote match fill allocations positions ssh stop prove cancel split resell transfer use assign refund
     collect floor bond maintenance reclaim bastion buyers pause mark unmark waive settle`,
@@ -50,7 +49,7 @@ export const UNGUARDED_VERBS = spellOut({
   monitor: "init start report restate replace correct debt exclude export audit backup restore",
   multisig: "check sign-out",
   operator: `key models replace swap publish agents names hosts status compare advance price draw start-funding
-    start-performing retire move pass revoke-host bond unbond rebond site release allow-move buy
+    start-performing retire move pass revoke-host bond unbond rebond site take-lien release allow-move buy
     withdraw collect`,
   "operator lease": `drafts withdraw show pay prepay renew terminate agree agree-curtailment settle default purchase
     hand-over end-purchase declare-related announce`,

@@ -105,7 +105,6 @@ describe("deploy, facility and govern on a deployment of 0.10.0", () => {
         "propose vault.raiseCap gate 1",
         "call vault.subscribe gate 1",
         "call vault.resume",
-        "call vault.closeClass gate",
         `call currencies.list ${AUDITOR} 0x455552 gate 1 1`,
         `grant SELLER ${AUDITOR}`,
         `call authority.setTargetFunctionRole power ${selectorOf(PERMITS.PAYER)} ADMIN`,
