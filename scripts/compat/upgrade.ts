@@ -1,10 +1,11 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { JsonRpcProvider, parseUnits } from "ethers";
+import { parseUnits } from "ethers";
 
 import { freePort } from "../../server/base/freePort.ts";
 import { readJsonFile } from "../../server/base/jsonFile.ts";
+import { connectChain } from "../../server/chain/provider.ts";
 import type { Deployment } from "../../server/protocol/deployment.ts";
 import { identityAnchor } from "../../server/protocol/telemetry/identity.ts";
 import { timedFetch } from "../../server/protocol/timedFetch.ts";
@@ -58,7 +59,7 @@ export async function compareAtRest(upgrade: Upgrade): Promise<void> {
   // The main job takes this chain over later.
   const chain = await startChain({ genesisAt: 1, port: 0, folder: data, isKept: true });
   closing.add(() => chain.stop());
-  const provider = new JsonRpcProvider(chain.url, chain.chainId, { staticNetwork: true, cacheTimeout: -1 });
+  const provider = await connectChain(chain.url, chain.chainId);
   closing.add(() => provider.destroy());
   await provider.send("evm_mine", []);
   if (hasDemo) await addTroubles(provider, deployment);

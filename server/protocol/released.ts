@@ -1,5 +1,4 @@
 import type * as Released from "../../types/released/index.ts";
-import type { Addresses } from "./deployment.ts";
 import { Refusal } from "./refusal.ts";
 
 // Deployments of 0.10.0 and earlier. They are read with releasedAbi.json, the ABI of 0.10.0, which has every function,
@@ -37,8 +36,12 @@ export interface ReleasedHandles {
   rateModel: Released.RateModel;
 }
 
+interface Addresses {
+  readonly vault?: string | undefined;
+}
+
 /** Whether a system is of 0.10.0 or earlier. Each of those has a vault, and no later one has. */
-export function isOlderSystem(addresses: Pick<Addresses, "vault">): boolean {
+export function isOlderSystem(addresses: Addresses): boolean {
   return addresses.vault !== undefined;
 }
 
@@ -46,6 +49,6 @@ export function isOlderSystem(addresses: Pick<Addresses, "vault">): boolean {
  * The one guard of older deployments: their contracts have known losses, so no new money may enter them. Whatever a
  * running deal needs, and every way out, must not call it.
  */
-export function demandNewBusiness({ addresses }: { readonly addresses: Pick<Addresses, "vault"> }): void {
+export function demandNewBusiness({ addresses }: { readonly addresses: Addresses }): void {
   if (isOlderSystem(addresses)) throw new Refusal("Deployment_NoNewBusiness", {});
 }

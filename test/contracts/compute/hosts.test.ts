@@ -43,7 +43,7 @@ describe("ComputeMarket: hosted series", () => {
       await s.refuses(hosted({ bastion: bastion(wrong) }), "BadBastion");
     await s.refuses(hosted({ buyers: [s.alice] }), "NoBuyerList");
     const seriesId = await hosted({ bastion: bastion({ endpoint: "e".repeat(255), hostKey: "k".repeat(1024) }) });
-    const sale = [s.sponsor.address, s.carol.address, 4n, true, false, false, true, true, 0n];
+    const sale = [s.sponsor.address, s.carol.address, 4n, true, false, false, true, true];
     expect([...(await s.market.saleOf(seriesId))]).to.deep.equal(sale);
     await expect(s.seller.setBastion(seriesId, bastion({ daemon: ZeroAddress })))
       .to.emit(s.market, "BastionSet")

@@ -14,23 +14,23 @@ const CODES: Record<string, string> = {
 };
 const node = { send: (_: string, [address]: string[]) => Promise.resolve(CODES[address!] ?? "0x") };
 
-function deploymentOf(lotFeed: string | undefined, ...names: string[]) {
+function deploymentOf(...names: string[]) {
   const facilities = names.map((address) => ({ address, classTokens: [`${address} token`] }));
-  return { addresses: { lotFeed }, facilities } as unknown as Deployment;
+  return { facilities } as unknown as Deployment;
 }
 
 describe("the implementations of clones", () => {
   it("are read from each clone, because versions differ", async () => {
-    const { facilities } = await withImplementations(node, deploymentOf("feed", "first", "second"));
+    const { facilities } = await withImplementations(node, deploymentOf("first", "second"));
     expect(facilities.map((one) => [one.facilityImplementation, one.classTokenImplementation])).to.deep.equal([
       [addressOf("a1"), addressOf("b1")],
       [addressOf("a2"), addressOf("b2")],
     ]);
   });
 
-  it("are left out of a file that version 0.6.0 can read, and where the node lacks the facility", async () => {
-    for (const deployment of [deploymentOf(undefined, "first"), deploymentOf("feed", "third")])
-      expect(await withImplementations(node, deployment)).to.deep.equal(deployment);
+  it("are left out where the node lacks the facility", async () => {
+    const deployment = deploymentOf("third");
+    expect(await withImplementations(node, deployment)).to.deep.equal(deployment);
   });
 
   it("are not read from code that only begins like a clone", () => {

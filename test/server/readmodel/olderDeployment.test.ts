@@ -14,8 +14,7 @@ import { signOrder } from "../../../server/protocol/order.ts";
 import { deployedContracts } from "../../../server/protocol/systemContracts.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
 import type { Access } from "../../../server/schemas/access.ts";
-import type { Facility, Problem, Summary } from "../../../server/schemas/api.ts";
-import type { OrderRecord } from "../../../server/schemas/exchange.ts";
+import type { Facility, Summary } from "../../../server/schemas/api.ts";
 import type { Portfolio, TaxYear } from "../../../server/schemas/money.ts";
 import type { Appraisal } from "../../../server/schemas/values.ts";
 import { signProspectus } from "../../../server/wording/papers/prospectus.ts";
@@ -48,7 +47,7 @@ describe("the API on a deployment of 0.10.0", () => {
   const post = async (wallet: Wallet, path: string, json: object) => {
     await program.follow();
     const cookie = await signedIn(program, wallet);
-    const { status, body } = await postAs<Partial<Problem & OrderRecord & LeaseDraft> & { result?: unknown }>(
+    const { status, body } = await postAs<LeaseDraft & { code?: string; result: unknown }>(
       program,
       cookie,
       path,
