@@ -27,11 +27,16 @@ export async function leaveVault(exit: Exit, held: HeldVault, controller = exit.
   }
   while (await isWaiting()) if (!(await fulfil(exit, held))) break;
   if (isOwner) await take(exit, held, controller);
+  else exit.remark?.(describeOwner(controller));
 }
 
 /** Takes back the shares of waiting requests, and the money for those that are paid. */
 export async function cancelRequests(exit: Exit, held: HeldVault, controller = exit.account): Promise<void> {
   const { vault } = held;
+  if (!(await ownsRequests(exit, held, controller))) {
+    exit.note(describeOwner(controller));
+    return;
+  }
   for (const { requestId, waitingShares } of (await readVaultStake(vault, controller)).requests) {
     if (waitingShares === 0n) continue;
     const text = `cancel your request ${requestId} in the vault, ${await describeWorth(exit, held, waitingShares)}`;
@@ -40,6 +45,9 @@ export async function cancelRequests(exit: Exit, held: HeldVault, controller = e
   await claimCancelled(exit, held, controller);
   await take(exit, held, controller);
 }
+
+const describeOwner = (controller: string) =>
+  `Only ${controller} can take its money or cancel its requests. If you replace that wallet, run rackbond invest recover first`;
 
 /** The requests of a lost wallet stay under its address, and belong to its successor. The vault of 0.1.0 knows none. */
 async function ownsRequests({ account }: Exit, { vault }: HeldVault, controller: string): Promise<boolean> {
@@ -102,8 +110,9 @@ async function prepare(exit: Exit, { vault, address: holder, asset }: HeldVault)
 async function fulfil(exit: Exit, { vault, asset }: HeldVault): Promise<boolean> {
   const filled = await answerOrRefusal(vault.fulfil.staticCall());
   const call = vault.fulfil.populateTransaction();
+  const paid = filled instanceof Refusal ? "" : `, now with ${exit.amount(filled.assets, asset)}`;
   if (filled instanceof Refusal || filled.shares > 0n)
-    return await attempt(exit, "have the vault pay its oldest requests", call);
+    return await attempt(exit, `have the vault pay its oldest requests${paid}`, call);
   // Only a vault with steps, from 0.3.0 on, accepts a call that pays nothing.
   const [exitAssets, leastAssets] = await Promise.all([vault.totalAssets(), vault.leastTotalAssets()]);
   if (exitAssets >= leastAssets) return await attempt(exit, "have the vault count its steps again", call);

@@ -110,6 +110,16 @@ describe("leaving the vault of an older deployment, with no keeper", function ()
     expect([await vault.balanceOf(w.holder), await vault.pendingShares()]).to.deep.equal([waitingShares, 0n]);
   });
 
+  it("gives nothing of another's request to an operator that the vault would accept", async () => {
+    await send(vault.requestRedeem(await vault.balanceOf(saver), saver, saver));
+    await send(vault.setOperator(w.holder, true));
+    await w.wait(2 * HOUR);
+    const hadAssets = await w.cashOf(w.holder);
+    for (const flag of ["", " --cancel"])
+      expect(await exit(`redeem --for ${saver.address}${flag}`, 1, w.holder)).to.include("invest recover");
+    expect([await w.cashOf(w.holder), await vault.balanceOf(w.holder)]).to.deep.equal([hadAssets, 0n]);
+  });
+
   it("waits for the end of a suspension", async () => {
     await send(w.vaultOf(w.cast.admin).suspend());
     await exit("redeem", 1);

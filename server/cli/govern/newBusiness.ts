@@ -23,8 +23,6 @@ const OPENINGS: Readonly<Record<string, Rule>> = {
   "markets.enableIrm": true,
   "markets.enableLltv": true,
   "markets.resumeBorrowing": true,
-  // A lost wallet is recovered through a listed class, which needs no cap.
-  "vault.list": ([, , capAssets]) => capAssets > 0n,
   "vault.raiseCap": true,
   "vault.subscribe": true,
   "vault.buy": true,

@@ -101,7 +101,6 @@ describe("deploy, facility and govern on a deployment of 0.10.0", () => {
         "call markets.enableIrm gate",
         "call markets.enableLltv 1",
         ...["markets", "leverage", "vault"].map((name) => `call gate.listHolder ${name} true`),
-        "call vault.list gate 0 1",
         "propose vault.raiseCap gate 1",
         "call vault.subscribe gate 1",
         "call vault.resume",
