@@ -12,15 +12,8 @@ import { wholeNumber, wholeOption, withKey, withPlace, type SendingOptions } fro
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { withListSources } from "../deviceLists.ts";
 import { argumentOf } from "../typedArgument.ts";
-import {
-  addActions,
-  flatJson,
-  printVerbResult,
-  runSending,
-  type VerbContext,
-  type VerbResult,
-  type VerbStyle,
-} from "../verb.ts";
+import { addActions } from "../groupVerbs.ts";
+import { flatJson, printVerbResult, runSending, type VerbContext, type VerbResult, type VerbStyle } from "../verb.ts";
 import { checkEnergy, monthIn } from "./energy.ts";
 import { proveOneHour } from "./hour.ts";
 import { attestInventory } from "./inventory.ts";

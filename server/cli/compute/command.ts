@@ -15,9 +15,9 @@ import { withKey, withOwnKey, withPlace, type PlaceOptions, type SendingOptions 
 import { accountIn } from "../deploy/flags.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { plainLines } from "../printer.ts";
+import { addActions } from "../groupVerbs.ts";
 import {
   addAction,
-  addActions,
   runReading,
   runSending,
   runWithKey,

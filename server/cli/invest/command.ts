@@ -2,7 +2,8 @@ import { Command } from "commander";
 
 import { hasUsableApi, usingDefaultApiIf } from "../apiOption.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
-import { addAction, addActions } from "../verb.ts";
+import { addActions } from "../groupVerbs.ts";
+import { addAction } from "../verb.ts";
 import { mint } from "./mint.ts";
 import { addOrders } from "./orders.ts";
 import { addPositions } from "./positions.ts";

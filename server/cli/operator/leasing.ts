@@ -16,7 +16,8 @@ import { downGpuSecOf } from "../../protocol/leasing/maintenance.ts";
 import { EPOCH_SEC, formatAssets } from "../../protocol/units.ts";
 import { apiOption } from "../apiOption.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
-import { addAction, addActions, runWithKey, type ChainContext, type VerbResult, type VerbStyle } from "../verb.ts";
+import { addActions } from "../groupVerbs.ts";
+import { addAction, runWithKey, type ChainContext, type VerbResult, type VerbStyle } from "../verb.ts";
 import { addDrafting, linesOfTerms } from "./drafting.ts";
 import { OPERATOR } from "./style.ts";
 

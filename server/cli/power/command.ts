@@ -10,15 +10,8 @@ import { readSecret } from "../../keys/secrets.ts";
 import { formatAssets } from "../../protocol/units.ts";
 import { wholeNumber, withPlace, type SendingOptions } from "../commandContext.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
-import {
-  addAction,
-  addActions,
-  runReading,
-  runSending,
-  textsOf,
-  type ChainContext,
-  type VerbContext,
-} from "../verb.ts";
+import { addActions } from "../groupVerbs.ts";
+import { addAction, runReading, runSending, textsOf, type ChainContext, type VerbContext } from "../verb.ts";
 import { compare } from "./compare.ts";
 import { withDispatch } from "./dispatch.ts";
 import { countFrom, numberFrom } from "./numbers.ts";

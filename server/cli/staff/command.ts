@@ -3,7 +3,7 @@ import { Command } from "commander";
 import { GRADE_MEANINGS, gradeText } from "../../wording/ratingScale.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { tableLines } from "../printer.ts";
-import { addActions } from "../verb.ts";
+import { addActions } from "../groupVerbs.ts";
 import { addQueue } from "./queue.ts";
 
 /** `rackbond staff` (docs/guide/running/govern.md). */

@@ -3,7 +3,8 @@ import { Command } from "commander";
 import { releaseLost } from "../../actions/workout/lostLot.ts";
 import { payOff } from "../../actions/workout/payoff.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
-import { addAction, addActions } from "../verb.ts";
+import { addActions } from "../groupVerbs.ts";
+import { addAction } from "../verb.ts";
 
 /** `rackbond workout`. Each verb shares its state file with the other commands of the party that sends it. */
 export function workoutCommand(): Command {

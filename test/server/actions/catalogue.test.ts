@@ -9,7 +9,7 @@ import { CATALOGUE } from "../../../server/actions/catalogue.ts";
 import { addressField, amountField, planFromTexts } from "../../../server/actions/fields.ts";
 import { demandHeld, holdingOf, walletEffect } from "../../../server/actions/stablecoin/wallet.ts";
 import { program } from "../../../server/cli/program.ts";
-import { addActions } from "../../../server/cli/verb.ts";
+import { addActions } from "../../../server/cli/groupVerbs.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { fund } from "../../../world/seed.ts";
 import { buildPortal, type Drawing } from "../../web/rendering.ts";
