@@ -173,8 +173,9 @@ for (const isOlder of [false, true])
         const file = await successorOf(6, 5_858_000, { lots: [LOT], covenants: LOAN.covenants });
         const next = await w.create(file, lotIds);
         const { code, text } = await move(old, next);
-        expect([code, breachesIn(text).length], text).to.deep.equal([1, 1]);
-        expect(text).to.contain("has raised only").and.contain("country").and.contain("pays 735,912.");
+        expect([code, breachesIn(text).length], text).to.deep.equal([1, isOlder ? 0 : 1]);
+        if (isOlder) expect(text).to.contain("Deployment_NoNewBusiness");
+        else expect(text).to.contain("has raised only").and.contain("country").and.contain("pays 735,912.");
       });
 
       it("of a lot that does not report", async () => {

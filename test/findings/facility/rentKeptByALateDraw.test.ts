@@ -93,14 +93,14 @@ describe("Finding: a sponsor keeps listed rent by a late draw", function () {
     expect(await keep(raiseEndOf(DEAL) + HOUR)).to.equal("Refunding");
   });
 
-  it("stays a risk of one rent if the raise ends on the first day, as in 0.6.0; the commands warn of it", async () => {
+  it("stays a risk of one rent if the raise ends on the first day; the commands warn of it", async () => {
     const keep = await raise(fundedAt);
     const address = w.facility.target as string;
     const governance = (await chain()) as unknown as Governance;
     const warnings = (options: Record<string, string>, created?: string) =>
       keptRentWarnings(governance, DEAL, { options: { listings: "1:1", ...options }, created });
     expect(await warnings({ raiseUntil: String(raiseEndOf(DEAL)) })).to.deep.equal([]);
-    for (const found of [await warnings({}), await warnings({}, address)])
+    for (const found of [await warnings({ raiseUntil: String(fundedAt) }), await warnings({}, address)])
       expect(found.join()).to.match(/until 2027-03-04 12:00 UTC, but rent of lease 1 can be invoiced from 2027-03-02/);
     await keep(fundedAt + HOUR);
     await payFebruary(keep);

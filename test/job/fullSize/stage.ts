@@ -13,6 +13,7 @@ import { deploy } from "../../../server/deploy/deploy.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { withImplementations } from "../../../server/protocol/clones.ts";
 import { contractsAt, send, sendAppraisal } from "../../../server/protocol/contracts.ts";
+import { toDeploymentId } from "../../../server/protocol/deployment.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import { NO_CARRY, aggregate, type AggregateState } from "../../../server/protocol/telemetry/aggregate.ts";
@@ -68,7 +69,7 @@ export async function setStage(lotCount: number, dayCount: number, closing: Clos
   const lots = simulateFleet(SEED, lotCount, 1, 8);
   const seeding = { seed: SEED, provider, addresses, cast, genesisAt, startAt: START_AT };
   const { model, ...deals } = await openDeals(seeding, lots, END_AT + DAY_SEC);
-  const known = { id: randomUUID(), chainId: CHAIN_ID, startBlock: 0, addresses, identities: [] };
+  const known = { id: toDeploymentId(randomUUID()), chainId: CHAIN_ID, startBlock: 0, addresses, identities: [] };
   const deployment = await withImplementations(provider, { ...known, ...deals });
   const [deploymentFile, filesFolder] = [join(folder, "deployment.json"), join(folder, "published")];
   writeFileSync(deploymentFile, JSON.stringify(deployment));

@@ -289,7 +289,7 @@ describe("rackbond deploy status", () => {
     it("warns of another id, and says nothing of the order and the case of addresses", async () => {
       const lower = Object.entries(world.deployment.addresses).map(([name, one]) => [name, one.toLowerCase()]);
       const addresses = Object.fromEntries(lower.reverse()) as Deployment["addresses"];
-      const { failed, warned } = await compare({ addresses }, { id: "0".repeat(36) });
+      const { failed, warned } = await compare({ addresses }, { id: `v3-${"0".repeat(36)}` });
       expectLines([...failed, ...warned], /^warn Portal its deployment differs from the file in the id\. /);
     });
   });

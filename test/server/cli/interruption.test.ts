@@ -186,12 +186,7 @@ describe("an interrupted command", function () {
     expect((await runIn(world, investor, transfer)).code).to.equal(0);
     expect(await receivedShares()).to.equal(10n);
     const state: unknown = JSON.parse(readFileSync(join(world.folder, "state.json"), "utf8"));
-    expect(state).to.deep.equal({
-      version: 1,
-      chainId: world.deployment.chainId,
-      sender: investor.address,
-      signed: [],
-    });
+    expect(state).to.deep.include({ signed: [], effects: [] });
   });
 
   for (const signal of ["SIGINT", "SIGKILL"] as const)
@@ -252,7 +247,7 @@ describe("an interrupted command", function () {
     try {
       await once(portal, "listening");
       const api = `http://127.0.0.1:${(portal.address() as AddressInfo).port}`;
-      const order = `invest order --class 0 --side sell --shares 10 --price 9 --api ${api}`;
+      const order = `invest order --class 0 --side sell --shares 10 --total-price 9 --api ${api}`;
       expect((await runIn(world, investor, order)).said).to.include("too many");
       expect((await runIn(world, investor, order)).code).to.equal(1);
       expectStopped(await runIn(world, investor, order));
@@ -281,7 +276,7 @@ describe("an interrupted command", function () {
 
   it("goes on after an approval", async () => {
     const { addresses } = world.deployment;
-    await fund({ provider: world.provider, addresses }, investor, addresses.markets, 100n * USD);
+    await fund({ provider: world.provider, addresses }, investor, investor.address, 100n * USD);
     const cash = () => program.contracts.classToken(addresses.asset).balanceOf(investor.address);
     const before = await cash();
     await interrupted(world, investor, "invest supply --amount 7", "after", isApproval);

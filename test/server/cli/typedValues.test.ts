@@ -40,7 +40,7 @@ describe("what is typed after a command", () => {
   });
 
   it("govern names the prefix of a Safe's address", async () => {
-    expect(await publish(`SOFR --rate 3.9% --from eth:${world.cast.admin.address}`)).to.contain("remove the prefix");
+    expect(await publish(`SOFR --rate 3.9% --as eth:${world.cast.admin.address}`)).to.contain("remove the prefix");
   });
 
   it("publish-rate spells an index as deal files do", async () => {
