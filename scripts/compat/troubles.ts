@@ -33,10 +33,12 @@ export async function addTroubles(provider: JsonRpcProvider, deployment: Deploym
   await send(as(lender).released!.markets.supply(params, valueAssets, 0, lender, "0x"));
   await send(own.classToken(params.collateralToken).approve(addresses.markets, shares));
   await send(own.released!.markets.supplyCollateral(params, shares, borrower, "0x"));
-  // A loan at its limit is above it after a minute's interest.
   await send(own.released!.markets.borrow(params, (valueAssets * params.lltv) / WAD - 2n, 0, borrower, borrower));
-  await provider.send("evm_mine", [(await provider.getBlock("latest"))!.timestamp + 60]);
   const bidder = as(lender).released!.markets;
+  // With all money lent, the loan's interest outgrows its collateral's, and takes it above its limit within a minute.
+  const { totalSupplyAssets, totalBorrowAssets } = await bidder.market(params.id);
+  await send(bidder.withdraw(params, totalSupplyAssets - totalBorrowAssets - 10n ** 6n, 0, lender, lender));
+  await provider.send("evm_mine", [(await provider.getBlock("latest"))!.timestamp + 60]);
   await send(bidder.flag(params, borrower));
   const { borrowShares } = await bidder.position(params.id, borrower);
   await send(bidder.liquidate(params, borrower, 0, borrowShares / 2n, "0x"));

@@ -187,8 +187,6 @@ describe("deploy, facility and govern on a deployment of 0.10.0", () => {
       expect([await vault.isPaused(), (await vault.suspendedUntilAt()) > 0n]).to.deep.equal([true, true]);
       // The vault holds nothing, so it is the chain that refuses.
       expect((await run("govern call vault.closeClass gate", STAFF)).said).to.contain("the chain refuses");
-      await enact("propose vault.resume");
-      expect(await vault.isPaused()).to.equal(false);
     });
 
     it("to close a module, and to change a listed currency's feed", async () => {

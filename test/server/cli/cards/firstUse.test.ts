@@ -14,7 +14,7 @@ import { startWorld, type RunningWorld } from "../../../worlds/withProgram.ts";
 import { serve, type Served } from "../../agent/places.ts";
 
 const STRANGER = new Wallet(id("stranger")).address;
-const OTHER_ID = "00000000-0000-4000-8000-000000000000";
+const OTHER_ID = "v3-00000000-0000-4000-8000-000000000000";
 
 describe("the first use of a portal", () => {
   let world: RunningWorld;

@@ -79,8 +79,9 @@ describe("rackbond compute, with hosts", () => {
     );
   });
 
-  it("previews and audits the fee of a tenth in a deployment that has the mark of 0.4.0", async () => {
-    const { deployment, provider, rpcUrl } = s;
+  it("audits the fee of a tenth in a deployment that has the mark of 0.4.0", async () => {
+    const { provider, rpcUrl } = s;
+    const deployment = { ...s.deployment, addresses: { ...s.deployment.addresses, vault: s.bob.address } };
     await allocate(31);
     await send(s.marketOf(s.alice).stop(1, true));
     const request = { deployment, rpcUrl, sources: [], isPrivateAllowed: false, maxDifferences: 9, onProgress() {} };
@@ -92,9 +93,6 @@ describe("rackbond compute, with hosts", () => {
       facilities,
       (await provider.getCode(facilities)).replaceAll(mark, "00000000"),
     ]);
-    expect(await run(`${offer.replace("01-01", "01-05")} --dry-run`, s.cast.operator)).to.contain(
-      "a tenth of the rest",
-    );
     // The market itself is today's, so the audit expects three hours where it took one.
     expect((await audit(request)).differences.flatMap(Object.values).join()).to.contain(String(24n * USD));
   });

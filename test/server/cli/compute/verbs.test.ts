@@ -16,6 +16,14 @@ import { runHere } from "../../../worlds/commands.ts";
 
 // What the guide does not show: refusals, dry runs and other people's input.
 
+const LOT_RECORD = {
+  isSilent: false,
+  week: { hourCount: 168, availabilityBps: 0 },
+  fourWeeks: { hourCount: 200, availabilityBps: 1_250 },
+  complaintCount: 2,
+  burnedAssets: "7500000",
+};
+
 describe("rackbond compute", function () {
   let s: MarketStage;
   let restore: () => Promise<void>;
@@ -252,11 +260,13 @@ describe("rackbond compute", function () {
   it("buys nothing of a match that does not meet the request", async () => {
     const span = { fromAt: String(hour(4)), untilAt: String(hour(6)) };
     const place = { lotId: "3", siteId: "1", country: "US", assets: "1", maxPriceAssets: "1" };
-    const purchase = { seriesId: String(seriesId), ...span, gpuCount: 1, ...place };
+    const purchase = { seriesId: String(seriesId), ...span, gpuCount: 1, ...place, lotRecord: LOT_RECORD };
     const figures = { isMatched: true, totalAssets: "1", method: "solver", isOptimal: true, seriesCount: 1 };
     let purchases = [purchase];
     const api = createServer((_, response) =>
-      response.end(JSON.stringify({ ...span, ...figures, mostGpuCount: 2, purchases })),
+      response.end(
+        JSON.stringify({ ...span, ...figures, mostGpuCount: 2, silentSeriesCount: 0, hostGpuCounts: [], purchases }),
+      ),
     );
     await once(api.listen(0, "127.0.0.1"), "listening");
     const line = `buy --api http://127.0.0.1:${(api.address() as AddressInfo).port} --model h100 ${hours} --price 2`;
@@ -275,15 +285,11 @@ describe("rackbond compute", function () {
   });
 
   it("says that a match left silent lots out, and shows their record when they are asked for", async () => {
-    const [week, fourWeeks] = [
-      { hourCount: 168, availabilityBps: 0 },
-      { hourCount: 200, availabilityBps: 1_250 },
-    ];
-    const lotRecord = { isSilent: true, week, fourWeeks, complaintCount: 2, burnedAssets: "7500000" };
+    const lotRecord = { ...LOT_RECORD, isSilent: true };
     const purchase = { seriesId: String(seriesId), fromAt: String(hour(4)), untilAt: String(hour(6)), gpuCount: 1 };
     const api = createServer(({ url }, response) => {
       const isMatched = url!.includes("allowsSilent=true");
-      const counts = { seriesCount: 0, mostGpuCount: 0, silentSeriesCount: isMatched ? 0 : 1 };
+      const counts = { seriesCount: 0, mostGpuCount: 0, silentSeriesCount: isMatched ? 0 : 1, hostGpuCounts: [] };
       response.end(JSON.stringify({ isMatched, ...counts, purchases: isMatched ? [{ ...purchase, lotRecord }] : [] }));
     });
     await once(api.listen(0, "127.0.0.1"), "listening");
