@@ -16,11 +16,11 @@ export async function runTrial(folder: string, say: (line: string) => void): Pro
   try {
     const { provider, failed } = await openTrialChain(trial, closing);
     keepTime(provider, closing);
-    if (isOlderSystem(parseDeployment(readJsonFile(trial.at("deployment.json"))).addresses))
-      say(describeOlderFolder("prepare a new folder with: rackbond trial prepare FOLDER"));
     const { oracles, apiPort } = trial;
     for (const port of [apiPort, ...oracles.map((oracle) => oracle.port)])
       await requirePort("127.0.0.1", port, portsPlace(trial));
+    if (isOlderSystem(parseDeployment(readJsonFile(trial.at("deployment.json"))).addresses))
+      say(describeOlderFolder("prepare a new folder with: rackbond trial prepare FOLDER"));
     const folders = await prepareOracles(trial);
     const start = (command: string, from: string, name = command) =>
       startCommand(trial, closing, name, [command, "--folder", from], { RACKBOND_PORT: undefined });
