@@ -52,6 +52,9 @@ export async function answersAt(url: string, paths: string[], cookie: string): P
 
 const figuresOf = (value: unknown) => (typeof value === "string" ? value.match(/\d+/g)?.join(" ") || "" : value);
 
+const toDeadlinesById = (items: object) =>
+  Object.fromEntries((items as { deadlineId: string }[]).map((one) => [one.deadlineId, one]));
+
 /**
  * Where today's value is not the older one. Objects may have more fields; lists must have the same items. A Japanese
  * translation may have other words, but must have the same figures.
@@ -60,6 +63,9 @@ export function differences(older: unknown, today: unknown, at = ""): string[] {
   if (at.endsWith(".ja") && figuresOf(older) === figuresOf(today)) return [];
   if (typeof older !== "object" || older === null || typeof today !== "object" || today === null)
     return older === today ? [] : [`${at} was ${JSON.stringify(older)}, is ${JSON.stringify(today)}`];
+  // The list of deadlines has gained the kinds that it used to hide.
+  if (at === "/v1/deadlines.json.items")
+    return differences(toDeadlinesById(older), toDeadlinesById(today), "deadlines");
   const keys = Array.isArray(older) ? ["length", ...Object.keys(older)] : Object.keys(older);
   return keys.flatMap((key) =>
     differences(Reflect.get(older, key), Reflect.get(today, key), at === "" ? key : `${at}.${key}`),

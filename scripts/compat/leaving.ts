@@ -39,6 +39,9 @@ export async function checkLeaving(upgrade: Upgrade, job: Job): Promise<void> {
   const isRefused = refused.code !== 0 && refused.said.includes("no new business");
   upgrade.report("a deposit is refused as new business", isRefused ? [] : [refused.out + refused.said]);
 
+  // A vault collects requests for an hour.
+  await run(CAST.saver, "exit redeem --yes");
+  for (let hour = 0; hour < 2; hour++) await job.passHour();
   await sellVaultShares(job);
   const faults: string[] = [];
   const holders = listHolders(upgrade);

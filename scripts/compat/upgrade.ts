@@ -28,6 +28,7 @@ import {
   type Answer,
 } from "./answers.ts";
 import { checkBackup } from "./backup.ts";
+import { dropCorrected } from "./corrected.ts";
 import { checkLeaving } from "./leaving.ts";
 import { rowCounts } from "./rows.ts";
 import { CAST, commandsOn, faultOf, faultsOf, listHolders, type Upgrade } from "./stage.ts";
@@ -40,16 +41,6 @@ const SELL = "invest order --class 0 --side sell --shares 2 --price 2 --accrued 
 
 /** The routes of an account's statement and tax files. */
 const STATEMENT = /^\/v1\/accounts\/\w+\/(?:flows|tax\/\d+(?:\.csv)?)$/;
-
-/** The differences that are corrected results. */
-const CORRECTED = [
-  // Up to 0.4.0, these forecasts took a buyer's bid from the end of a lot's year of age.
-  /\/outcomes\.json\.outcomes\.\d\.(?:payments\.\d+\.\w+|seniorLossAssets) was "/,
-  // Up to 0.7.0, a holding had a yearly return after its first week. These holdings are a month old.
-  /\/portfolio\.json\.(?:positions|totals)\.\d+\.xirrBps was -?\d+, is null$/,
-  // Up to 0.7.0, a loan to value was rounded down, and past use was divided by today's GPUs.
-  /\.(?:ltvBps|trendBps\.\d+) was \d+, is \d+$/,
-];
 
 /** Lets both versions serve the data at the same block, one after the other. Their rows and answers must match. */
 export async function compareAtRest(upgrade: Upgrade): Promise<void> {
@@ -85,12 +76,10 @@ export async function compareAtRest(upgrade: Upgrade): Promise<void> {
   const ownCookie = await signIn(url, CAST.auditor);
   delete before["/v1/session"]; // each session ends at its own time
   const kept = withoutGone(before, description, await descriptionAt(url));
+  const { version } = readJsonFile(join(older, "package.json")) as { version: string };
   const compare = async (answers: Record<string, Answer>) =>
-    differences(answers, await answersAt(url, Object.keys(answers), ownCookie));
-  report(
-    `${Object.keys(kept).length} answers have the same values`,
-    (await compare(kept)).filter((line) => !CORRECTED.some((one) => one.test(line))),
-  );
+    dropCorrected(version, differences(answers, await answersAt(url, Object.keys(answers), ownCookie)));
+  report(`${Object.keys(kept).length} answers have the same values`, await compare(kept));
   if (statements.length > 0)
     report(`${statements.length} statements and tax files have the same rows`, await compare(stated));
   await api.stop();

@@ -1,0 +1,24 @@
+// The differences between an older API's answers and today's that are meant, each with the last version that has it.
+
+const CORRECTED: readonly (readonly [string, RegExp])[] = [
+  // A tax year had no sums for an account without tranches.
+  ["0.1.0", /\/tax\/\d+\.json\.totals\.length was 0, is 1$/],
+  // These forecasts took a buyer's bid from the end of a lot's year of age.
+  ["0.4.0", /\/outcomes\.json\.outcomes\.\d\.(?:payments\.\d+\.\w+|seniorLossAssets) was "/],
+  // A holding had a yearly return after its first week. These holdings are a month old.
+  ["0.7.0", /\/portfolio\.json\.(?:positions|totals)\.\d+\.xirrBps was -?\d+, is null$/],
+  // A loan to value was rounded down, and past use was divided by today's GPUs.
+  ["0.7.0", /\.(?:ltvBps|trendBps\.\d+) was \d+, is \d+$/],
+  // The deployment takes no new business, so its modules are closed and nobody is asked to complete a raise.
+  ["0.10.0", /^\/v1\/summary\.json\.modules\.\w+ was "open", is "closed"$/],
+  ["0.10.0", /^deadlines\.facility\/\w+\/raise was .*"subscribe".*, is undefined$/],
+  // The vault is no module, and no text names it.
+  ["0.10.0", /^\/v1\/summary\.json\.usedModules\.(?:length was \d, is \d|\d was "vault", is undefined)$/],
+  ["0.10.0", /\.otherwise\.en was "[^"]*vault[^"]*", is "/],
+];
+
+/** The differences from the answers of a version that nothing explains. */
+export function dropCorrected(version: string, differences: readonly string[]): string[] {
+  const patterns = CORRECTED.filter(([last]) => version.localeCompare(last, "en", { numeric: true }) <= 0);
+  return differences.filter((line) => !patterns.some(([, pattern]) => pattern.test(line)));
+}
