@@ -1,3 +1,5 @@
+import { RELEASES } from "./older.ts";
+
 // The differences between an older API's answers and today's that are meant, each with the last version that has it.
 
 const CORRECTED: readonly (readonly [string, RegExp])[] = [
@@ -17,8 +19,9 @@ const CORRECTED: readonly (readonly [string, RegExp])[] = [
   ["0.10.0", /\.otherwise\.en was "[^"]*vault[^"]*", is "/],
 ];
 
-/** The differences from the answers of a version that nothing explains. */
+/** The differences from the answers of a version that nothing explains. A commit counts as older than all. */
 export function dropCorrected(version: string, differences: readonly string[]): string[] {
-  const patterns = CORRECTED.filter(([last]) => version.localeCompare(last, "en", { numeric: true }) <= 0);
+  const versions = Object.keys(RELEASES);
+  const patterns = CORRECTED.filter(([last]) => versions.indexOf(version) <= versions.indexOf(last));
   return differences.filter((line) => !patterns.some(([, pattern]) => pattern.test(line)));
 }

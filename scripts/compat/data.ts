@@ -47,7 +47,7 @@ export async function checkData({ version, hourCount, hasDemo, closing, report }
   closing.add(() => rmSync(data, { recursive: true, force: true }));
   console.error("compat: a month of the older main job; the first time this takes minutes");
   await fillWithMonth(older, data, closing, hasDemo);
-  const upgrade = { older, data, hasDemo, closing, report };
+  const upgrade = { version, older, data, hasDemo, closing, report };
   await compareAtRest(upgrade);
   await goOn(upgrade, hourCount);
 }

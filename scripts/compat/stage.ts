@@ -11,6 +11,7 @@ import { startChild } from "./child.ts";
 // What the checks of one release's data share.
 
 export interface Upgrade {
+  readonly version: string;
   /** The folder of the older build. */
   readonly older: string;
   /** The data of its main job. */

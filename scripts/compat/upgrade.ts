@@ -44,7 +44,7 @@ const STATEMENT = /^\/v1\/accounts\/\w+\/(?:flows|tax\/\d+(?:\.csv)?)$/;
 
 /** Lets both versions serve the data at the same block, one after the other. Their rows and answers must match. */
 export async function compareAtRest(upgrade: Upgrade): Promise<void> {
-  const { older, data, hasDemo, closing, report } = upgrade;
+  const { version, older, data, hasDemo, closing, report } = upgrade;
   const { deployment } = readJsonFile(join(data, "world.json")) as { deployment: Deployment };
   if (!hasDemo) writeFileSync(join(data, "deployment.json"), JSON.stringify(deployment));
   // The main job takes this chain over later.
@@ -76,7 +76,6 @@ export async function compareAtRest(upgrade: Upgrade): Promise<void> {
   const ownCookie = await signIn(url, CAST.auditor);
   delete before["/v1/session"]; // each session ends at its own time
   const kept = withoutGone(before, description, await descriptionAt(url));
-  const { version } = readJsonFile(join(older, "package.json")) as { version: string };
   const compare = async (answers: Record<string, Answer>) =>
     dropCorrected(version, differences(answers, await answersAt(url, Object.keys(answers), ownCookie)));
   report(`${Object.keys(kept).length} answers have the same values`, await compare(kept));
