@@ -1,3 +1,4 @@
+import { parse } from "csv-parse/sync";
 import type { Wallet } from "ethers";
 
 import { timedFetch } from "../../server/protocol/timedFetch.ts";
@@ -29,8 +30,8 @@ export interface Answer {
   readonly status: number;
   readonly mediaType: string;
   readonly json?: unknown;
-  /** The rows of an account's CSV file. */
-  readonly lines?: readonly string[];
+  /** The rows of an account's CSV file, each with its cells by their columns' names. */
+  readonly rows?: readonly object[];
 }
 
 export async function answersAt(url: string, paths: string[], cookie: string): Promise<Record<string, Answer>> {
@@ -44,7 +45,7 @@ export async function answersAt(url: string, paths: string[], cookie: string): P
       status: answer.status,
       mediaType,
       json,
-      ...(/^\/v1\/accounts\/.*\.csv$/.test(path) && { lines: text.split("\n") }),
+      ...(/^\/v1\/accounts\/.*\.csv$/.test(path) && { rows: parse<object>(text, { bom: true, columns: true }) }),
     };
   }
   return answers;

@@ -5,6 +5,8 @@ import { RELEASES } from "./older.ts";
 const CORRECTED: readonly (readonly [string, RegExp])[] = [
   // A tax year had no sums for an account without tranches.
   ["0.1.0", /\/tax\/\d+\.json\.totals\.length was 0, is 1$/],
+  // The list lacked the cautions for a facility without a workout, and without a declared owner.
+  ["0.3.0", /\.cautions\.length was \d, is \d$/],
   // These forecasts took a buyer's bid from the end of a lot's year of age.
   ["0.4.0", /\/outcomes\.json\.outcomes\.\d\.(?:payments\.\d+\.\w+|seniorLossAssets) was "/],
   // A holding had a yearly return after its first week. These holdings are a month old.
