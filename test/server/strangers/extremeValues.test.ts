@@ -226,6 +226,8 @@ describe(`a stranger's extreme values (seed ${SEED})`, function () {
   });
 
   it("leave the deal's invoices and payment dates to the keeper", async () => {
+    // Rent that is invoiced only after a date belongs to a later one. The stranger may have invoiced this month already.
+    if ((await own.contracts.leases.lease(1)).status.settledCount === 0n) await own.prepare("leases.settle", [1, 0]);
     // By now the third date has come, which pays the first month's rent out.
     await advanceTo(world.provider, START_AT + 95 * DAY_SEC);
     await own.prepare("telemetry.declareSilence", []);
