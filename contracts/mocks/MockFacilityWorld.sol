@@ -134,6 +134,10 @@ contract MockRent {
         return address(0);
     }
 
+    function wasAssignedTo(address) external pure returns (bool) {
+        return false;
+    }
+
     function endOptions(LeaseId) external pure {}
 
     function setLocated(LeaseId leaseId, bool located) external {
