@@ -53,8 +53,8 @@ export const DEAL = {
     interestCureSec: 5n * 86_400n,
     countries: ["0x5553"],
   },
-  /** A lot is auctioned from its cost down to half of it in a week: assumed. */
-  auction: { startBps: 10_000n, floorBps: 5_000n, durationSec: 7n * 86_400n },
+  /** A lot is auctioned from its cost, and the agent can let the price fall by half in 30 days: assumed. */
+  auction: { startBps: 10_000n, floorBps: 5_000n, durationSec: 30n * 86_400n },
   // Service levels of a DGX cloud: under 99 % available 10 % credit, under 95 % 25 % (V2). Here nobody has to claim.
   sla: [
     { availabilityBps: 9_900n, creditBps: 1_000n },

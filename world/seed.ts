@@ -262,7 +262,7 @@ async function createFacility(
   const terms = [{ ...settings, covenants, callableAt }, listedTerms(addresses.bonds, listings, [], letting)] as const;
   const creation = isPurchase
     ? admin.facilities.createWithOwnership(...terms, PLAIN_DEBT, true, ZeroAddress)
-    : admin.facilities.createWithTerms(...terms);
+    : admin.facilities.createWithOwnership(...terms, PLAIN_DEBT, false, cast.equity.address);
   return createdIn(await send(creation));
 }
 

@@ -1,6 +1,5 @@
-import { INTERFACES } from "./contracts.ts";
 import type { PublicDeployment } from "./deployment.ts";
-import { OWNERLESS_CREATIONS, PERMITS, selectorOf } from "./permits.ts";
+import { PERMITS, selectorOf } from "./permits.ts";
 import { isOlderSystem } from "./released.ts";
 import { ADMIN_ROLE_ID, PUBLIC_ROLE_ID } from "./restricted.ts";
 
@@ -34,15 +33,9 @@ export async function modulesOf(deployment: PublicDeployment, switches: Switches
     const roleId = await switches.roleOf(contract, selectorOf(permit));
     return roleId === ADMIN_ROLE_ID ? "everybody" : await holdersOf(roleId);
   };
-  let unsafeFacilities = stateOf(await admittedBy(PERMITS.CLOSED));
-  for (const name of OWNERLESS_CREATIONS) {
-    if (unsafeFacilities !== "closed") break;
-    const { selector } = INTERFACES.facilities.getFunction(name);
-    unsafeFacilities = stateOf(await holdersOf(await switches.roleOf(addresses.facilities, selector)));
-  }
   const sellers = await admittedBy(PERMITS.SELLER);
   return {
-    unsafeFacilities,
+    unsafeFacilities: stateOf(await admittedBy(PERMITS.CLOSED)),
     lending: (await switches.mayHoldShares(addresses.markets)) ? "open" : "closed",
     spot: stateOf(sellers),
     auctions: stateOf(inBoth(sellers, await admittedBy(PERMITS.AUCTIONEER))),

@@ -34,11 +34,7 @@ export interface Creation {
   readonly listings?: readonly Listing[];
 }
 
-/**
- * The call to the factory. It is the oldest function that takes the deal, because a stored application is compared
- * with the call that created its facility. A purchase without listed lots leaves its owner undeclared, which the commands
- * warn of.
- */
+/** The call to the factory. */
 export function creationOf(creation: Creation): string {
   const { addresses, deal, terms, asset = addresses.asset, listings = [] } = creation;
   const code = deal.currency?.code ?? "USD";
@@ -49,20 +45,15 @@ export function creationOf(creation: Creation): string {
   const { facilities } = INTERFACES;
   const settings = settingsOf(creation);
   const listed = listedTerms(addresses.bonds, listings, terms.datesAt, deal.letting && lettingRulesOf(deal.letting));
-  const isPurchase = terms.ownership === "purchase" && listings.length > 0;
-  if (isPurchase || terms.ownership === "loan") {
-    const borrower = isPurchase ? ZeroAddress : (creation.borrower ?? creation.sponsor);
-    return facilities.encodeFunctionData("createWithOwnership", [
-      settings,
-      listed,
-      debtTermsOf(creation),
-      isPurchase,
-      borrower,
-    ]);
-  }
-  if (hasDebtTerms(terms))
-    return facilities.encodeFunctionData("createWithDebtTerms", [settings, listed, debtTermsOf(creation)]);
-  return facilities.encodeFunctionData("createWithTerms", [settings, listed]);
+  const isPurchase = terms.ownership === "purchase";
+  const borrower = isPurchase ? ZeroAddress : (creation.borrower ?? creation.sponsor);
+  return facilities.encodeFunctionData("createWithOwnership", [
+    settings,
+    listed,
+    debtTermsOf(creation),
+    isPurchase,
+    borrower,
+  ]);
 }
 
 /**

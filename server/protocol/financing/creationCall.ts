@@ -1,9 +1,7 @@
 import { ZeroAddress, type Interface, type Log } from "ethers";
 
-import { INTERFACES } from "../contracts.ts";
+import { INTERFACES, releasedInterfaces } from "../contracts.ts";
 import type { Listing } from "./listing.ts";
-
-const FACTORY: Interface = INTERFACES.facilities;
 
 /** The events that together repeat the arguments of a creation. */
 export const CREATION_TOPICS = (
@@ -12,12 +10,14 @@ export const CREATION_TOPICS = (
 
 /** The call that created a facility, and the lots that it listed, from the factory's events about it. */
 export function rebuildCreation(logs: readonly Log[]): { call: string; listings: Listing[] } {
-  const events = logs.map((log) => FACTORY.parseLog(log)!);
+  // The released factory has today's events and function, and those that declared no owner.
+  const factory: Interface = releasedInterfaces().facilities;
+  const events = logs.map((log) => factory.parseLog(log)!);
   const argumentsOf = (name: string) =>
     events.filter((event) => event.name === name).map(({ args }) => args.toArray().slice(1) as unknown[]);
   const [, settings] = argumentsOf("FacilityCreated").flat();
   const [letting] = argumentsOf("LettingRuled").flat();
-  if (letting === undefined) return { call: FACTORY.encodeFunctionData("create", [settings]), listings: [] };
+  if (letting === undefined) return { call: factory.encodeFunctionData("create", [settings]), listings: [] };
   const listings = argumentsOf("LotListed").map(([lotId, leaseId]) => ({ lotId, leaseId }) as Listing);
   const [datesAt = []] = argumentsOf("DatesSet").flat();
   const [bonds = ZeroAddress] = argumentsOf("BondsRequired").flat();
@@ -26,5 +26,5 @@ export function rebuildCreation(logs: readonly Log[]): { call: string; listings:
   const name =
     ownership.length > 0 ? "createWithOwnership" : debtTerms.length === 0 ? "createWithTerms" : "createWithDebtTerms";
   const terms = { letting, listings, datesAt, bonds };
-  return { call: FACTORY.encodeFunctionData(name, [settings, terms, ...debtTerms, ...ownership]), listings };
+  return { call: factory.encodeFunctionData(name, [settings, terms, ...debtTerms, ...ownership]), listings };
 }
