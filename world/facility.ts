@@ -1,6 +1,7 @@
-import type { TransactionReceipt } from "ethers";
+import type { ContractTransactionResponse, TransactionReceipt } from "ethers";
 
-import { INTERFACES } from "../server/protocol/contracts.ts";
+import { facilityCalls } from "../server/deploy/handover.ts";
+import { INTERFACES, send, type Contracts } from "../server/protocol/contracts.ts";
 import type { Addresses } from "../server/protocol/deployment.ts";
 import type { Cast } from "./cast.ts";
 import { DEAL } from "./catalogue.ts";
@@ -105,6 +106,16 @@ export function facilitySettings(addresses: Addresses, cast: Cast, offering: Off
     auction: DEAL.auction,
     ...stepsOf(fees.length),
   };
+}
+
+/** Waits for a facility's creation, and has the administrator give its restricted functions their roles. */
+export async function openFacility(
+  { authority }: Pick<Contracts, "authority">,
+  creation: Promise<ContractTransactionResponse>,
+): Promise<{ facility: string; classTokens: string[] }> {
+  const created = createdIn(await send(creation));
+  await send(authority.multicall(facilityCalls(created.facility, created.classTokens)));
+  return created;
 }
 
 /** The facility that a transaction created, and its class tokens. */

@@ -1,4 +1,5 @@
-import { encodeBytes32String, id, ZeroAddress, ZeroHash, type JsonRpcProvider, type Wallet } from "ethers";
+import { encodeBytes32String, id, ZeroAddress, ZeroHash } from "ethers";
+import type { ContractTransactionResponse, JsonRpcProvider, Wallet } from "ethers";
 
 import { USUAL_LETTING, lettingRulesOf } from "../server/model/deal/letting.ts";
 import { ceilDiv } from "../server/model/schedule.ts";
@@ -15,13 +16,13 @@ import { NO_CLAUSES } from "../server/protocol/lease.ts";
 import { gateCredential, signCredential } from "../server/wording/papers/credential.ts";
 import { DAY_SEC, YEAR_SEC } from "../server/protocol/seconds.ts";
 import { domainOf, structOf } from "../server/protocol/typed.ts";
-import { BPS } from "../server/protocol/units.ts";
+import { BPS, WAD } from "../server/protocol/units.ts";
 import { TestStable__factory } from "../types/factories/mocks/TestStable__factory.ts";
 import { Leases__factory } from "../types/factories/lease/Leases__factory.ts";
 import { budgetAssetsOf } from "./budget.ts";
 import { nodeKeyOf, type Cast } from "./cast.ts";
 import { DEAL, MONTH_HOURS } from "./catalogue.ts";
-import { COUNTRY, PLAIN_DEBT, createdIn, facilitySettings, reserveTargetOf, type Offering } from "./facility.ts";
+import { COUNTRY, PLAIN_DEBT, facilitySettings, openFacility, reserveTargetOf, type Offering } from "./facility.ts";
 import { openFeeds, openPrice } from "./feeds.ts";
 import type { FleetLot } from "./fleet.ts";
 import { fixDay, modelsOf } from "./quotes.ts";
@@ -46,6 +47,30 @@ export interface SeedOptions {
   covenants?: Partial<Record<"covenantCureSec" | "minCoverageBps", number>> | undefined;
 }
 
+/** The kind of deal that the first facility is. */
+export interface Form {
+  /** Whether the leases have service credits, and all lots but the first are let by the metered GPU-hour. */
+  readonly isHourly: boolean;
+  /** Subscribes to the residual class. */
+  readonly equity: Wallet;
+  readonly create: (
+    admin: Contracts,
+    settings: ReturnType<typeof facilitySettings>,
+    terms: ReturnType<typeof listedTerms>,
+  ) => Promise<ContractTransactionResponse>;
+}
+
+/** A purchase has only fixed rent. A loan on listed lots is made to their operator, which keeps the equity. */
+export function chooseForm({ cast, isPurchase = false, isListed = false }: SeedOptions): Form {
+  const equity = isListed && !isPurchase ? cast.operator : cast.equity;
+  const borrower = isPurchase ? ZeroAddress : equity.address;
+  return {
+    isHourly: !isPurchase,
+    equity,
+    create: ({ facilities }, ...terms) => facilities.createWithOwnership(...terms, PLAIN_DEBT, isPurchase, borrower),
+  };
+}
+
 /** The result of seeding. */
 export interface Seeded {
   facilities: Deployment["facilities"];
@@ -65,9 +90,9 @@ const EVIDENCE_CLASS = 3; // attested, with an independent power meter
 
 /**
  * Registers the fleet, funds the facility, draws on the lots, and opens leases and a market. Each party sends its own
- * transactions. The first lot is let under take-or-pay, the others by the metered GPU-hour.
+ * transactions. The first lot is always let under take-or-pay.
  */
-export async function seed(options: SeedOptions): Promise<Seeded> {
+export async function seed(options: SeedOptions, form = chooseForm(options)): Promise<Seeded> {
   const { provider, addresses, cast, fleet, genesisAt, startAt, isPurchase = false, isListed = isPurchase } = options;
   const as = (wallet: Wallet) => contractsAt(addresses, wallet.connect(provider));
   const identities = await registerFleet(options, as(cast.operator), as(cast.admin), as(cast.auditor));
@@ -79,19 +104,35 @@ export async function seed(options: SeedOptions): Promise<Seeded> {
   const costAssets = sum(costs);
   const seniorAssets = (costAssets * DEAL.seniorShareBps) / 10_000n;
   await admit(options, as(cast.admin));
+  if (form.equity !== cast.equity)
+    await presentCredential(options, as(cast.admin), form.equity.address, genesisAt - DAY_SEC);
+  const firmCount = form.isHourly ? 1 : fleet.length;
+  const operatingFee = operatingFeeOf(options, fleet, firmCount);
   const initialReserveAssets = options.isReserveFunded === true ? reserveTargetOf(seniorAssets) : 0n;
-  const amounts = { seniorAssets, costAssets, initialReserveAssets, operatingFee: operatingFeeOf(options, fleet) };
+  const amounts = { seniorAssets, costAssets, initialReserveAssets, operatingFee };
   const lots = fleet.map((lot, index) => ({ ...lot, lotId: BigInt(index + 1) }));
   const letLot = (index: number, payee: string) =>
-    openLease(options, lots[index]!, { lessee: cast.lessees[index]!, payee, startAt, isMetered: index > 0 });
+    openLease(options, lots[index]!, {
+      lessee: cast.lessees[index]!,
+      payee,
+      startAt,
+      isMetered: index >= firmCount,
+      hasCredits: form.isHourly,
+    });
   // A lease must be open to be listed. It pays the operator until the facility draws on its lot.
-  const listedLeaseIds = isListed ? [await letLot(0, cast.operator.address)] : [];
+  const listedLeaseIds: bigint[] = [];
+  if (isListed)
+    for (let index = 0; index < firmCount; index++) listedLeaseIds.push(await letLot(index, cast.operator.address));
   const listings = isListed ? lots.map(({ lotId }, index) => ({ lotId, leaseId: listedLeaseIds[index] ?? 0n })) : [];
-  const { facility, classTokens } = await createFacility(options, as(cast.admin), amounts, listings);
+  const { facility, classTokens } = await createFacility(options, form, amounts, listings);
   const halfAssets = seniorAssets / 2n;
   const residualAssets = costAssets + initialReserveAssets - seniorAssets;
   const giftAssets = options.hasDemo === true ? await subscribeGifts(options, facility, seniorAssets) : 0n;
-  await raise(options, facility, [halfAssets, seniorAssets - halfAssets - giftAssets], residualAssets);
+  await raise(options, facility, [
+    [cast.investors[0]!, 0, halfAssets],
+    [cast.investors[1]!, 0, seniorAssets - halfAssets - giftAssets],
+    [form.equity, 1, residualAssets],
+  ]);
 
   for (const [index, cost] of costs.entries()) {
     const lotId = index + 1;
@@ -134,15 +175,16 @@ function hourlyRentOf({ operatingCosts }: SeedOptions, lot: Pick<FleetLot, "mode
   );
 }
 
-/** The share of rent that pays the budget of some lots, of which all but the first are metered. */
+/** The share of rent that pays the budget of some lots, of which the first `firmCount` have a fixed rent. */
 export function operatingFeeOf(
   options: SeedOptions,
   lots: readonly Pick<FleetLot, "model" | "gpuCount">[],
+  firmCount = 1,
 ): Offering["operatingFee"] {
   if (options.operatingCosts === undefined) return undefined;
   const budgetAssets = sum(lots.map((lot) => budgetAssetsOf(lot, costOf(lot))));
-  const [firmAssets, ...metered] = lots.map((lot) => hourlyRentOf(options, lot) * BigInt(lot.gpuCount) * MONTH_HOURS);
-  const rentAssets = firmAssets! + (sum(metered) * METERED_USE_BPS) / BPS;
+  const rents = lots.map((lot) => hourlyRentOf(options, lot) * BigInt(lot.gpuCount) * MONTH_HOURS);
+  const rentAssets = sum(rents.slice(0, firmCount)) + (sum(rents.slice(firmCount)) * METERED_USE_BPS) / BPS;
   return { collectionsBps: Number(min(BPS, ceilDiv(budgetAssets * BPS, rentAssets))), capAssets: 2n * budgetAssets };
 }
 
@@ -236,7 +278,7 @@ export async function presentCredential(
 
 async function createFacility(
   options: SeedOptions,
-  admin: Contracts,
+  form: Form,
   amounts: Pick<Offering, "seniorAssets" | "costAssets" | "initialReserveAssets" | "operatingFee">,
   listings: readonly Listing[],
 ): Promise<{ facility: string; classTokens: string[] }> {
@@ -256,25 +298,26 @@ async function createFacility(
     raiseUntilAt: genesisAt + DAY_SEC,
     firstPaymentAt,
   });
-  settings.classes.at(-1)!.terms.scheduledWad = [...(options.callPricesWad ?? [])];
+  const isTabled = isPurchase && callableAt !== 0;
+  settings.classes.at(-1)!.terms.scheduledWad = [...(options.callPricesWad ?? (isTabled ? [WAD] : []))];
   const letting = isPurchase ? lettingRulesOf(USUAL_LETTING) : undefined;
   const covenants = { ...settings.covenants, ...changed };
-  const terms = [{ ...settings, covenants, callableAt }, listedTerms(addresses.bonds, listings, [], letting)] as const;
-  const creation = isPurchase
-    ? admin.facilities.createWithOwnership(...terms, PLAIN_DEBT, true, ZeroAddress)
-    : admin.facilities.createWithOwnership(...terms, PLAIN_DEBT, false, cast.equity.address);
-  return createdIn(await send(creation));
+  const terms = listedTerms(addresses.bonds, listings, [], letting);
+  const admin = contractsAt(addresses, cast.admin.connect(options.provider));
+  return await openFacility(admin, form.create(admin, Object.assign(settings, { covenants, callableAt }), terms));
 }
 
-async function raise(options: SeedOptions, facility: string, seniorParts: bigint[], residual: bigint): Promise<void> {
+async function raise(
+  options: SeedOptions,
+  facility: string,
+  subscriptions: readonly [wallet: Wallet, classIndex: number, assets: bigint][],
+): Promise<void> {
   const { cast } = options;
-  const subscribe = async (wallet: Wallet, classIndex: number, assets: bigint) => {
+  for (const [wallet, classIndex, assets] of subscriptions) {
     await fund(options, wallet, facility, assets);
     const own = contractsAt(options.addresses, wallet.connect(options.provider));
     await send(own.facility(facility).subscribe(classIndex, assets));
-  };
-  for (const [index, part] of seniorParts.entries()) await subscribe(cast.investors[index] as Wallet, 0, part);
-  await subscribe(cast.equity, 1, residual);
+  }
   await send(contractsAt(options.addresses, cast.keeper.connect(options.provider)).facility(facility).startFunding());
 }
 
@@ -309,7 +352,13 @@ export async function fund(
 export async function openLease(
   options: SeedOptions,
   lot: Pick<FleetLot, "model" | "gpuCount"> & { readonly lotId: bigint },
-  { lessee, payee, startAt, isMetered }: { lessee: Wallet; payee: string; startAt: number; isMetered: boolean },
+  {
+    lessee,
+    payee,
+    startAt,
+    isMetered,
+    hasCredits = true,
+  }: { lessee: Wallet; payee: string; startAt: number; isMetered: boolean; hasCredits?: boolean },
 ): Promise<bigint> {
   const { cast, addresses, provider } = options;
   const hourlyAssets = hourlyRentOf(options, lot);
@@ -329,7 +378,7 @@ export async function openLease(
     exit: { ...NO_CLAUSES.exit, ...DEAL.exit, terminationFeeAssets: rentAssets },
     lesseeBucket: DEAL.lesseeBucket,
     countries: [COUNTRY],
-    sla: DEAL.sla.map((step) => ({ ...step })),
+    sla: hasCredits ? DEAL.sla.map((step) => ({ ...step })) : [],
     documentHash: ZeroHash,
     salt: ZeroHash,
   };

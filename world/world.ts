@@ -12,7 +12,7 @@ import { deploy, type SystemOptions } from "../server/deploy/deploy.ts";
 import { seedDemo } from "./demo/seed.ts";
 import type { FleetLot } from "./fleet.ts";
 import { handOver, type Seats } from "../server/deploy/handover.ts";
-import { seed } from "./seed.ts";
+import { chooseForm, seed } from "./seed.ts";
 
 /** A deployed system, with everybody in it. */
 export interface World {
@@ -34,13 +34,13 @@ export interface WorldOptions {
   firstPaymentAt: number;
   /** The time from which the facility can be redeemed; by default never. */
   callableAt?: number;
-  /** The facility's table of call prices; by default none. */
+  /** The facility's table of call prices; by default none, or par in a callable purchase. */
   callPricesWad?: readonly bigint[] | undefined;
   /** Whether the reserve is funded at closing. An empty one is filled before any principal is paid. */
   isReserveFunded?: boolean;
-  /** Whether the facility lists its lots and its take-or-pay lease. */
+  /** Whether the facility lists its lots and its take-or-pay lease. As a loan, it is then made to their operator. */
   isListed?: boolean | undefined;
-  /** Whether the facility buys its lots, which it then lists. Otherwise it does not say who owns them. */
+  /** Whether the facility buys its lots, which it then lists, each with a take-or-pay lease. Otherwise it lends on them. */
   isPurchase?: boolean | undefined;
   /** Gives the operator a fee for its costs. They are added to the models' rates, or these include them. */
   operatingCosts?: "added" | "included" | undefined;
@@ -66,7 +66,11 @@ interface KeptWorld {
 const COINS = 10n ** 24n;
 
 /** The deployment of a folder. The first run makes it: contracts, facility, lots, leases and a market. */
-export async function buildWorld(options: WorldOptions, deploySystem = deployCurrent): Promise<World> {
+export async function buildWorld(
+  options: WorldOptions,
+  deploySystem = deployCurrent,
+  choose = chooseForm,
+): Promise<World> {
   const { provider, fleet, folder } = options;
   const cast = castOf(options.seed, fleet.length);
   const file = join(folder, "world.json");
@@ -87,9 +91,10 @@ export async function buildWorld(options: WorldOptions, deploySystem = deployCur
     oracles: cast.oracles.map((oracle) => oracle.address),
     startEpoch: options.startEpoch ?? BigInt(options.startAt / 3600),
   });
-  const seeded = await seed({ ...options, addresses, cast });
+  const seeding = { ...options, addresses, cast };
+  const seeded = await seed(seeding, choose(seeding));
   const { hasDemo = false } = options;
-  const added = hasDemo ? await seedDemo({ ...options, addresses, cast }) : [];
+  const added = hasDemo ? await seedDemo(seeding) : [];
   const { chainId } = await provider.getNetwork();
   const deployment = await withImplementations(provider, {
     id,

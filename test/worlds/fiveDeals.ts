@@ -11,7 +11,7 @@ import { WAD } from "../../server/protocol/units.ts";
 import { Leases__factory } from "../../types/factories/lease/Leases__factory.ts";
 import { MockCoin__factory } from "../../types/factories/mocks/MockCoin__factory.ts";
 import { MockFeed__factory } from "../../types/factories/mocks/MockFeed__factory.ts";
-import { createdIn, facilitySettings, PLAIN_DEBT, reserveTargetOf } from "../../world/facility.ts";
+import { facilitySettings, openFacility, PLAIN_DEBT, reserveTargetOf } from "../../world/facility.ts";
 import { advanceTo, runHour, START_AT, startRunning, startWorld } from "./withProgram.ts";
 
 // The world "leased" with a deal of each kind: a loan, a purchase, a pool with two senior tranches, a deal in yen, and
@@ -101,7 +101,7 @@ export async function startFiveDeals(minPeriodCount: number, hasReport = false) 
     const floating = [{ indexId: TONA, floorBps: 0, capBps: 200 }];
     const debt = kind === "yen" ? { ...PLAIN_DEBT, floating, reserveBps: 60, reserveFloorAssets: unit } : PLAIN_DEBT;
     const creation = as(cast.admin).facilities.createWithOwnership(settings, terms, debt, false, cast.equity);
-    const { facility: address } = createdIn(await send(creation));
+    const { facility: address } = await openFacility(as(cast.admin), creation);
     deals[kind] = { address, lotIds, leaseIds: [] };
     const facility = facilityOf(kind);
     await send(as(cast.equity).classToken(asset).approve(address, MaxUint256));
@@ -159,8 +159,7 @@ export async function startFiveDeals(minPeriodCount: number, hasReport = false) 
       await send(coin.mint(wallet, 10n ** (token === yen ? 27n : 13n)));
       await send(coin.approve(deployment.addresses.leases, MaxUint256));
     }
-  // The purchase's second lease is by use, which cannot be invoiced without meters.
-  deals.purchase = { address: deployment.facilities[0]!.address, lotIds: [1n, 2n], leaseIds: [1n] };
+  deals.purchase = { address: deployment.facilities[0]!.address, lotIds: [1n, 2n], leaseIds: [1n, 2n] };
   await openDeal("loan", "Loan", dollar, USD);
   await openDeal("pool", "Pool", dollar, USD);
   await openDeal("yen", "石狩ファンド", yen, 150n * WAD);

@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 
 import { buildWorld, type World, type WorldOptions } from "../../world/world.ts";
 import { startCopy, type OwnSite } from "./chain.ts";
-import { deployRelease, type Release } from "./older.ts";
+import { buildOlderWorld, type Release } from "./older.ts";
 
 // The world "leased": what `npm start` has before its first hour. Lots are registered, financed by a facility and
 // leased, and there is a market for loans.
@@ -19,7 +19,8 @@ export async function startLeased(plan: Plan): Promise<OwnSite & { readonly worl
     name: `leased-${hash("sha256", text).slice(0, 16)}`,
     genesisAt: plan.genesisAt,
     async build({ provider, folder }) {
-      await buildWorld({ ...plan, provider, folder }, plan.release && deployRelease.bind(null, plan.release));
+      const options = { ...plan, provider, folder };
+      await (plan.release === undefined ? buildWorld(options) : buildOlderWorld(plan.release, options));
     },
   });
   // The folder has the record of the deployment, so nothing is sent.

@@ -2,7 +2,7 @@ import { MaxUint256, ZeroHash, encodeBytes32String, id, type JsonRpcProvider, ty
 
 import { castOf } from "../../world/cast.ts";
 import { gpuModel } from "../../world/catalogue.ts";
-import { COUNTRY, createdIn, facilitySettings } from "../../world/facility.ts";
+import { COUNTRY, facilitySettings } from "../../world/facility.ts";
 import { signQuotes } from "../../world/quotes.ts";
 import { admit } from "../../world/seed.ts";
 import { startKeeper, type KeeperOptions } from "../../server/keeper/keeper.ts";
@@ -16,6 +16,7 @@ import { TestStable__factory } from "../../types/factories/mocks/TestStable__fac
 import { Pen, idle, later, type Reading } from "../contracts/reports.ts";
 import { startCopy, type Site } from "./chain.ts";
 import { deployOn } from "./deployed.ts";
+import { createLoan } from "./loans.ts";
 import { isValuing } from "./valuing.ts";
 
 // The world "with a compute market": three lots of 8 GPUs, of which a facility holds the first two. The first is leased
@@ -71,7 +72,7 @@ async function build(site: Site): Promise<Deployment> {
   const offering = { name: "Rackbond One", symbol: "RB1", seniorAssets: LOT_COST, costAssets: 2n * LOT_COST };
   const dates = { raiseUntilAt: LEASE_AT, firstPaymentAt: PAYMENT_AT };
   const settings = facilitySettings(addresses, CAST, { ...offering, ...dates });
-  const { facility, classTokens } = createdIn(await send(as(admin).facilities.create(settings)));
+  const { facility, classTokens } = await createLoan(as(admin), settings, equity);
   for (const wallet of [operator, equity, alice, bob, lessee]) await send(coinOf(wallet).mint(wallet, 10n ** 6n * USD));
   for (const [classIndex, wallet] of [alice, equity].entries()) {
     await send(coinOf(wallet).approve(facility, LOT_COST));
