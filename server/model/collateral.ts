@@ -38,6 +38,12 @@ export interface Surroundings {
   readonly listedRents?: ReadonlyMap<string, bigint>;
   /** By lot: the part of that which no notice can end. */
   readonly firmRents?: ReadonlyMap<string, bigint>;
+  /** By lot: its live lease. One that is not listed is `behind` if its oldest period without an invoice ended 15 days ago. */
+  readonly leases?: ReadonlyMap<string, "listed" | "unlisted" | "behind">;
+  /** The sold lots whose leases have not made their last invoices. */
+  readonly uninvoicedLotIds?: ReadonlySet<string>;
+  /** The token refuses transfers from the leases, or all transfers of the facility too. */
+  readonly frozen?: "leases" | "facility" | undefined;
 }
 
 /** All cash: the facility's own, and what waits for it in the leases. */
@@ -78,6 +84,8 @@ export interface OfferedLot {
   readonly listedBookBps?: bigint | undefined;
   /** The lease that is listed with it is over, in default, bought, ends early or has unpaid invoices. */
   readonly isLeaseBroken?: boolean;
+  /** The facility's borrower is not its operator. */
+  readonly hasOtherOperator?: boolean;
 }
 
 /** The most that the sponsor can draw on a lot now. */
@@ -87,6 +95,7 @@ export function drawLimit(facility: Facility, lot: OfferedLot, around: Surroundi
   const { listedLotIds = [], advanceBps = BPS, initialReserveAssets } = facility.terms;
   const isListing = listedLotIds.length > 0;
   if (isListing && (!listedLotIds.includes(lotId) || isLeaseBroken === true)) return 0n;
+  if (isListing && !isPurchase(facility) && lot.hasOtherOperator === true) return 0n;
   const advance = (costAssets * advanceBps) / BPS;
   const isAged = bookAssets * BPS * BPS < costAssets * listedBookBps * KEPT_BPS;
   const open = minus(isAged ? min(advance, bookAssets) : advance, facility.drawnAssets.get(lotId) ?? 0n);
@@ -95,7 +104,7 @@ export function drawLimit(facility: Facility, lot: OfferedLot, around: Surroundi
 
 /**
  * What fees and senior classes will be owed on the first date that can use money paid today, less the reserve and the
- * prices that are not paid out yet. In a loan or a purchase, found money is set off too.
+ * prices and found money that are not paid out yet.
  */
 export function netDebt(facility: Facility, nowAt: bigint, around: Surroundings = {}): bigint {
   return max(balanceOf(facility, nowAt, around), 0n);
@@ -108,9 +117,9 @@ function balanceOf(facility: Facility, nowAt: bigint, around: Surroundings): big
   return debtOf(facility, nowAt) - setOff;
 }
 
-function cashCollateral({ terms, reserveAssets, receipts }: Facility, around: Surroundings): bigint {
+function cashCollateral({ reserveAssets, receipts }: Facility, around: Surroundings): bigint {
   const { waiting = [], heldAssets = 0n } = around;
-  const foundAssets = terms.ownership === undefined ? 0n : sumReceipts(receipts, "found");
+  const foundAssets = sumReceipts(receipts, "found");
   return reserveAssets + foundAssets + sumReceipts(receipts, "price") + sumReceipts(waiting, "price") + heldAssets;
 }
 
@@ -147,10 +156,13 @@ export function offerPrice(facility: Facility, nowAt: bigint, lotId: string, aro
   return [1n, releasePrice(facility, nowAt, lotId, around), bookValueOf(facility, lotId, around)].reduce(max);
 }
 
-/** The least that the lessee of a lot must pay for it. A listed option holds at its own price; with terms no other holds. */
-export function leastPurchase(facility: Facility, nowAt: bigint, lotId: string, around: Surroundings = {}): bigint {
+/** The least that the lessee of a lot must pay for it. A listed option holds at its own price, and no other holds. */
+export function leastPurchase(facility: Facility, lotId: string, around: Surroundings = {}): bigint {
   if (!facility.lots.has(lotId)) return 0n;
-  const listedAssets = around.listedOptions?.get(lotId);
-  if (listedAssets !== undefined) return listedAssets;
-  return facility.terms.paysSurplus === true ? 2n ** 256n - 1n : releasePrice(facility, nowAt, lotId, around);
+  return around.listedOptions?.get(lotId) ?? 2n ** 256n - 1n;
+}
+
+/** Whether the token keeps money of the facility in the leases. */
+export function hasFrozenMoney({ frozen, waiting = [] }: Surroundings): boolean {
+  return frozen !== undefined && sumReceipts(waiting) > 0n;
 }

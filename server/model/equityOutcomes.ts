@@ -2,7 +2,7 @@ import { max, min, sum } from "../protocol/bigints.ts";
 import { BPS, DAY_SEC } from "../protocol/units.ts";
 import { EQUITY_SCENARIOS, type EquityOutcome } from "../schemas/outcomes.ts";
 import { RUN_LAG_SEC } from "./dealTerms.ts";
-import { leave, payLast, PURCHASE_FLOOR_BPS, releaseLot } from "./enforcement.ts";
+import { leave, payLast, KEPT_PRICE_BPS, releaseLot } from "./enforcement.ts";
 import * as model from "./facility.ts";
 import type { Letting, Rent } from "./financing/rents.ts";
 import { periodStartAt, rentAt } from "./lease.ts";
@@ -101,7 +101,7 @@ export function basePaymentsFrom(
 function saleAt({ bookAt, bidAt }: StressedLot, offeredAt: bigint, durationSec: number): bigint {
   let [startedAt, start] = [Number(offeredAt) + durationSec, bookAt(offeredAt)];
   for (let count = 1; count < MAX_AUCTION_COUNT; count++) {
-    const floor = (start * Number(PURCHASE_FLOOR_BPS)) / 10_000;
+    const floor = (start * Number(KEPT_PRICE_BPS)) / 10_000;
     const soldAt = meetsBidAt({ startedAt, durationSec, start, floor }, (at) => bidAt(BigInt(at)));
     if (soldAt < Infinity) return BigInt(soldAt);
     [startedAt, start] = [startedAt + durationSec, floor];
@@ -222,7 +222,6 @@ function declaresDefault(facility: model.Facility, timeAt: bigint): boolean {
 
 function sell(facility: model.Facility, lotId: string, assets: bigint, timeAt: bigint): void {
   model.bookSale(facility, assets);
-  if (facility.terms.paysSurplus === true && !model.isPurchase(facility))
-    facility.recourses.push({ operator: OPERATOR, assets });
+  if (!model.isPurchase(facility)) facility.recourses.push({ operator: OPERATOR, assets });
   leave(facility, timeAt, lotId);
 }

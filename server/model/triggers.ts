@@ -3,6 +3,7 @@ import { BPS, DAY_SEC, HOUR_SEC } from "../protocol/units.ts";
 import { allCashAssets, bookValueOf, voidAuctions, type Surroundings } from "./collateral.ts";
 import {
   dayOf,
+  isBeforeEnforcement,
   isPurchase,
   isRunning,
   sumReceipts,
@@ -32,7 +33,8 @@ export type CovenantTrigger = "Ltv" | "Coverage" | "Country";
 
 /** `valueAssets` is the exit value, from an appraisal that is not stale. */
 export function declareLtv(facility: Facility, nowAt: bigint, valueAssets: bigint): boolean {
-  if (!isTrapping(facility) || facility.breaches.ltvAt > 0n || !isOverLtv(facility, nowAt, valueAssets)) return false;
+  if (!isBeforeEnforcement(facility) || facility.breaches.ltvAt > 0n || !isOverLtv(facility, nowAt, valueAssets))
+    return false;
   facility.breaches.ltvAt = nowAt;
   moveTrap(facility, nowAt);
   return true;
@@ -181,6 +183,39 @@ export function declareMaturityDefault(
   return true;
 }
 
+/**
+ * The covenant for which the security agent may accelerate a loan in early amortisation: a low DSCR or a breach of the
+ * LTV that has outlasted its cure time. Undefined if there is none, or if the cash covers the senior classes.
+ * `valueAssets` is the exit value; undefined if the appraisal is stale.
+ */
+export function findGroundToAccelerate(
+  facility: Facility,
+  nowAt: bigint,
+  valueAssets: bigint | undefined,
+  around: Surroundings = {},
+): "Dscr" | "Ltv" | undefined {
+  if (isPurchase(facility) || facility.state !== "EarlyAmortisation" || isInStandstill(facility, nowAt))
+    return undefined;
+  if (allCashAssets(facility, around) >= seniorOwedAssets(facility, nowAt)) return undefined;
+  const { coverLowAt, breaches, terms, nextIndex } = facility;
+  const { covenantCureSec } = terms.covenants;
+  if (coverLowAt > 0n && paymentAt(facility, nextIndex - 1) >= coverLowAt + covenantCureSec) return "Dscr";
+  const hasLasted = breaches.ltvAt > 0n && nowAt >= breaches.ltvAt + covenantCureSec;
+  return hasLasted && valueAssets !== undefined && isOverLtv(facility, nowAt, valueAssets) ? "Ltv" : undefined;
+}
+
+/** The security agent starts the enforcement of a loan, if it has a ground. */
+export function accelerate(
+  facility: Facility,
+  nowAt: bigint,
+  valueAssets: bigint | undefined,
+  around: Surroundings = {},
+): boolean {
+  if (findGroundToAccelerate(facility, nowAt, valueAssets, around) === undefined) return false;
+  enforce(facility);
+  return true;
+}
+
 function enforce(facility: Facility): void {
   facility.state = "Enforcement";
   voidAuctions(facility);
@@ -264,5 +299,5 @@ function isTrapping({ state }: Facility): boolean {
 }
 
 function isDefaultable(facility: Facility, nowAt: bigint): boolean {
-  return isRunning(facility) && facility.state !== "Enforcement" && !isInStandstill(facility, nowAt);
+  return isBeforeEnforcement(facility) && !isInStandstill(facility, nowAt);
 }

@@ -76,9 +76,7 @@ export interface FacilityTerms {
   readonly cutOffDayCount?: number;
   /** The lots that may be drawn on; none: any. */
   readonly listedLotIds?: readonly string[];
-  /** A sale gives the lot's operator a recourse: it was created with terms. */
-  readonly paysSurplus?: boolean;
-  /** Absent if the facility does not say who owns the hardware. A purchase gives no recourse. */
+  /** An older facility or deal file may not say who owns the hardware, and then runs as a loan. */
   readonly ownership?: Ownership;
   /** The largest part of a lot's cost that may be drawn; all of it by default. */
   readonly advanceBps?: bigint;

@@ -1,22 +1,31 @@
 import { max, sum } from "../protocol/bigints.ts";
 import { converted, netDebt, offerPrice, type Surroundings } from "./collateral.ts";
 import { leave, redeem } from "./enforcement.ts";
-import { bookProceeds, isPaymentDue, isRunning, type Facility } from "./facility.ts";
+import { bookProceeds, isBeforeEnforcement, isPaymentDue, isPurchase, isRunning, type Facility } from "./facility.ts";
 
 // Payoff, casualty and unwinding (docs/rules/deal.md §6). If one of them is not allowed, nothing changes.
 
+/**
+ * Whether a payoff or a refinancing is allowed. An enforced loan is due, so it can be redeemed until its last lot is sold,
+ * callable or not.
+ */
+export function mayRedeem(facility: Facility, nowAt: bigint): boolean {
+  const { callableAt } = facility.terms;
+  if (isPaymentDue(facility, nowAt) || hasBoughtLot(facility)) return false;
+  if (facility.state === "Enforcement") return !isPurchase(facility) && facility.lots.size > 0;
+  return isRunning(facility) && callableAt > 0n && nowAt >= callableAt;
+}
+
 /** Redeems the facility with the sponsor's cash, at its `redemptionPrice`. Returns whether that is allowed. */
 export function payOff(facility: Facility, nowAt: bigint, priceAssets: bigint): boolean {
-  const { callableAt } = facility.terms;
-  if (callableAt === 0n || nowAt < callableAt || isPaymentDue(facility, nowAt)) return false;
-  if (!isBeforeEnforcement(facility) || hasBoughtLot(facility)) return false;
+  if (!mayRedeem(facility, nowAt)) return false;
   redeem(facility, nowAt, priceAssets);
   return true;
 }
 
 /**
- * Replaces a lot whose coverage breach is open with cash. Returns the price; undefined if that is not allowed. Any
- * purchase option forbids it, but only those of listed leases are modelled.
+ * The security agent replaces a lot whose coverage breach is open with cash. Returns the price; undefined if that is not
+ * allowed. Any purchase option forbids it, but only those of listed leases are modelled.
  */
 export function releaseLost(
   facility: Facility,
@@ -24,7 +33,7 @@ export function releaseLost(
   lotId: string,
   around: Surroundings = {},
 ): bigint | undefined {
-  if (facility.terms.ownership === undefined || !isBeforeEnforcement(facility)) return undefined;
+  if (!isBeforeEnforcement(facility)) return undefined;
   if (!facility.breaches.coverage.has(lotId) || facility.lots.get(lotId)!.isBought) return undefined;
   if (around.listedOptions?.has(lotId) === true) return undefined;
   const leastAssets = isMajorLoss(facility, lotId, around) ? netDebt(facility, nowAt, around) : 0n;
@@ -48,10 +57,6 @@ function isMajorLoss({ lots, lostCosts = [] }: Facility, lotId: string, around: 
   const withLost = (costs: bigint[]) => sum([...lostCosts, ...costs].map((assets) => converted(assets, around)));
   const pledged = [...lots.values()].filter(({ isBought }) => !isBought);
   return 10n * withLost([lots.get(lotId)!.costAssets]) > withLost(pledged.map(({ costAssets }) => costAssets));
-}
-
-function isBeforeEnforcement(facility: Facility): boolean {
-  return isRunning(facility) && facility.state !== "Enforcement";
 }
 
 function hasBoughtLot({ lots }: Facility): boolean {

@@ -32,8 +32,7 @@ export function cheapestPayoffs(
   const bidFor = lots.map((lot) => ({ ...lot, bidAt: (timeAt: bigint) => lot.bookAt(timeAt) * BID_SHARE }));
   const curedAt = facility.state === "CashTrap" ? nowAt : nowAt + facility.terms.covenants.covenantCureSec;
   const mayAmortise = (run: RunOff) => run.facility.state === "CashTrap" && nextDateAt(run) >= curedAt;
-  // Every purchase has terms, but a replay of its events does not say so.
-  const terms = { ...facility.terms, ownership: "purchase", paysSurplus: true } as const;
+  const terms = { ...facility.terms, ownership: "purchase" } as const;
   const open = () => openRunOff({ ...facility, terms }, bidFor, nowAt, paidAssets);
   const priceOf = createPricer(lots);
   /** The payoffs before the next date, and those after it if it amortises early. */

@@ -15,9 +15,11 @@ export async function readCallPrice(contracts: Contracts, address: string, lotId
   const facility = contracts.facility(address);
   const seniorAssets = await readSeniorAssets(contracts, address);
   const { token, outstandingAssets, terms } = await facility.classAt(seniorAssets.length);
-  const principalAssets = (await facility.paysSurplus())
-    ? minus(outstandingAssets, await facility.capitalAssets())
-    : 0n;
+  // An older facility can be without terms, and its price then lacks the residual class's principal.
+  const principalAssets =
+    ((await contracts.released?.facility(address).paysSurplus()) ?? true)
+      ? minus(outstandingAssets, await facility.capitalAssets())
+      : 0n;
   const residual = contracts.classToken(token);
   const needsAppraisal =
     (await facility.borrower()) === ZeroAddress ||
