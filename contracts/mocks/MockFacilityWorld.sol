@@ -28,6 +28,7 @@ contract MockPledges {
     mapping(LotId lotId => address) public lienHolder;
     mapping(LotId lotId => bytes2) public country;
     mapping(LotId lotId => bool) public isFrozen;
+    address private _operator = address(1); // of all lots
 
     error MockPledges_LienNotOffered(LotId lotId, address caller);
 
@@ -36,6 +37,10 @@ contract MockPledges {
         evidenceClass[lotId] = class_;
         lienOfferedTo[lotId] = offeredTo;
         country[lotId] = "US";
+    }
+
+    function setOperator(address operator) external {
+        _operator = operator;
     }
 
     function setFrozen(LotId lotId, bool isFrozen_) external {
@@ -51,7 +56,7 @@ contract MockPledges {
     }
 
     function lot(LotId lotId) external view returns (IRegistry.Lot memory) {
-        return IRegistry.Lot(SiteId.wrap(1), address(1), 8, 700, "H100", _costAssets[lotId], 0, 0);
+        return IRegistry.Lot(SiteId.wrap(1), _operator, 8, 700, "H100", _costAssets[lotId], 0, 0);
     }
 
     function takeLien(LotId lotId) external {
@@ -120,7 +125,7 @@ contract MockRent {
     }
 
     /// @dev Every period is settled.
-    function unsettledUntilAt(LeaseId) external pure returns (uint256) {
+    function unsettledUntilAt(LeaseId) external view virtual returns (uint256) {
         return 0;
     }
 
@@ -130,7 +135,7 @@ contract MockRent {
         return 0;
     }
 
-    function factory() external pure returns (address) {
+    function factory() external view virtual returns (address) {
         return address(0);
     }
 

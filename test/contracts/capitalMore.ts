@@ -1,6 +1,6 @@
 import { id } from "ethers";
 import { A, COMMISSIONED_AT, DAY, UNIT, type CapitalStage } from "./capitalStage.ts";
-import type { Settings } from "./facilityWorld.ts";
+import { subscribeFor, type Settings } from "./facilityWorld.ts";
 import { MODEL } from "./reports.ts";
 
 // Further lots and facilities on the capital stage.
@@ -16,7 +16,7 @@ export async function addLot({ registry, sponsor }: CapitalStage, model = MODEL)
 /** The settings of the second facility, with a raise from now on and a first date in 28 days. */
 export async function settingsOf({ facilities, networkHelpers }: CapitalStage, changed: Partial<Settings> = {}) {
   const { settings } = (await facilities.queryFilter(facilities.filters.FacilityCreated()))[1]!.args;
-  const types = facilities.interface.getFunction("create").inputs[0]!;
+  const types = facilities.interface.getFunction("createWithOwnership").inputs[0]!;
   const plain = types.walk([...(settings as never as unknown[])], (_, value: unknown) => value) as unknown[];
   const now = await networkHelpers.time.latest();
   const own: Record<string, unknown> = {
@@ -41,13 +41,13 @@ export async function addFacility(
   const letting = { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
   const terms = { letting, listings, datesAt, bonds: ethers.ZeroAddress };
   const debtTerms = { floating: [], reserveBps: 0, reserveFloorAssets: 0, cutOffDayCount: 0 };
-  if (isPurchase) await facilities.createWithOwnership(own, terms, debtTerms, true, ethers.ZeroAddress);
-  else await facilities.createWithTerms(own, terms);
+  const borrower = isPurchase ? ethers.ZeroAddress : listings.length === 0 ? dave : sponsor;
+  await facilities.createWithOwnership(own, terms, debtTerms, isPurchase, borrower);
   const [created] = await facilities.queryFilter(facilities.filters.FacilityCreated(), "latest");
   const facility = await ethers.getContractAt("Facility", created!.args.facility);
   await w.asset.connect(dave).approve(facility, ethers.MaxUint256);
   await facility.connect(dave).subscribe(A, 400_000n * UNIT);
-  await facility.connect(dave).subscribe(1, 100_000n * UNIT);
+  await subscribeFor(w, facility, dave, 1, 100_000n * UNIT);
   await facility.startFunding();
   for (const lotId of lotIds) {
     await registry.connect(sponsor).offerLien(lotId, facility);

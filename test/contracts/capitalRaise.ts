@@ -1,11 +1,14 @@
-import { id, MaxUint256, ZeroAddress } from "ethers";
+import { id, MaxUint256 } from "ethers";
 import type { CapitalFixture } from "./capitalFixture.ts";
 import { B, DAY, UNIT } from "./capitalStage.ts";
-import { at, INTEREST, PRINCIPAL, RESIDUAL } from "./facilityWorld.ts";
+import { at, createFacility, INTEREST, PRINCIPAL, RESIDUAL, subscribeFor } from "./facilityWorld.ts";
 import { MODEL } from "./reports.ts";
 
-/** A raise of 600,000 + 200,000 + 200,000 that lists new lots from 4 on. Bob and Carol share class B. */
-export async function raised(w: CapitalFixture, costs: bigint[], letFirst?: () => Promise<bigint>, hasTerms = true) {
+/**
+ * A loan of 600,000 + 200,000 + 200,000 to the sponsor that lists new lots from 4 on. Bob and Carol share class B, and
+ * Dave holds the residual class.
+ */
+export async function raised(w: CapitalFixture, costs: bigint[], letFirst?: () => Promise<bigint>) {
   const { registry, sponsor, facilities, ethers } = w;
   const listings = costs.map((_, i) => ({ lotId: 4 + i, leaseId: 0n }));
   for (const [i, cost] of costs.entries()) {
@@ -63,24 +66,20 @@ export async function raised(w: CapitalFixture, costs: bigint[], letFirst?: () =
       interestCureSec: 5 * DAY,
       countries: [],
     },
-    auction: { startBps: 9000, floorBps: 5000, durationSec: 7 * DAY },
+    auction: { startBps: 9000, floorBps: 5000, durationSec: 30 * DAY },
     classes,
     performingSteps: steps,
     amortisationSteps: steps,
     enforcementSteps: steps,
   };
-  const terms = {
-    letting: { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 },
-    listings,
-    datesAt: [],
-    bonds: ZeroAddress,
-  };
-  const facility = await ethers.getContractAt("Facility", await facilities.createWithTerms.staticCall(settings, terms));
-  await (hasTerms ? facilities.createWithTerms(settings, terms) : facilities.create(settings));
+  const facility = await ethers.getContractAt(
+    "Facility",
+    await createFacility(facilities, settings, sponsor, { listings }),
+  );
   const token = await ethers.getContractAt("ClassToken", await facility.classToken(B));
   for (const [i, who] of [w.alice, w.carol, w.dave].entries()) {
     await w.asset.connect(who).approve(facility, MaxUint256);
-    await facility.connect(who).subscribe(i, [600_000n, 100_000n, 200_000n][i]! * UNIT);
+    await subscribeFor(w, facility, who, i, [600_000n, 100_000n, 200_000n][i]! * UNIT);
   }
   await w.asset.connect(w.bob).approve(facility, MaxUint256);
   await facility.connect(w.bob).subscribe(B, 100_000n * UNIT);

@@ -9,9 +9,10 @@ import { openingData, signTerms } from "../../server/protocol/leaseTerms.ts";
 import { domainOf } from "../../server/protocol/typed.ts";
 import { shippedWithoutCosts, templateWithoutCosts } from "../earlierDeals.ts";
 import { capitalStage, DAY, HOUR } from "./capitalStage.ts";
+import { subscribeFor } from "./facilityWorld.ts";
 import { deployLeases } from "./leasesStage.ts";
 
-// A deal file as the deploy tools create it: a facility with terms that lists its lots and leases, the deployed
+// A deal file as the deploy tools create it: a facility that lists its lots and leases, the deployed
 // haircuts, limits and loan rates, and a market at 77 % for each senior class. Only the meters, the token and the feed
 // are mocks, and no bond is asked for. This file has no test.
 //
@@ -19,7 +20,7 @@ import { deployLeases } from "./leasesStage.ts";
 
 const START = "2027-02-01";
 export const may = (call: Promise<unknown>) => call.catch(() => undefined);
-export const template = () => templateWithoutCosts(START);
+export const template = () => ({ ...templateWithoutCosts(START), auction: { floorBps: 5_000 } });
 export function shipped(name: string): object {
   const { start: _, startOn: __, ...file } = shippedWithoutCosts(name);
   return { ...file, start: START };
@@ -152,15 +153,17 @@ export async function raising(file: object) {
 
   /** Fills the raise, draws all that may be drawn, and starts performing. */
   const perform = async () => {
-    for (const [i, { targetAssets }] of terms.classes.entries())
-      await facility
-        .connect(i < deal.classes.length ? alice : dave)
-        .subscribe(i, targetAssets - (await tokens[i]!.totalSupply()));
+    for (const [i, { targetAssets }] of terms.classes.entries()) {
+      const holder = i < deal.classes.length ? alice : dave;
+      await subscribeFor(w, facility, holder, i, targetAssets - (await tokens[i]!.totalSupply()));
+    }
     await time.increaseTo(fundedAt);
     await facility.startFunding();
     for (const [i, lotId] of lotIds.entries()) {
       await registry.connect(sponsor).offerLien(lotId, facility);
-      await facility.connect(sponsor).draw(lotId, BigInt(Number(deal.lots[i]!.cost)) * one);
+      const spare = (await facility.escrowAssets()) - BigInt(Math.ceil(Number(deal.reserve.initial))) * one;
+      const [cost, part] = [BigInt(Number(deal.lots[i]!.cost)) * one, spare / BigInt(lotIds.length - i)];
+      await facility.connect(sponsor).draw(lotId, deal.ownership === "loan" && part < cost ? part : cost);
     }
     await facility.connect(sponsor).startPerforming();
     await appraise();

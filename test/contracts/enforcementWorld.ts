@@ -4,8 +4,8 @@ import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import { emptyMeter } from "../../server/protocol/telemetry/meter.ts";
 import type { DealTermsStruct, Facility } from "../../types/facility/Facility.ts";
 import { MODEL, deployRegistry } from "./reports.ts";
-import { FEE, INTEREST, NO_TERMS, PRINCIPAL, RESIDUAL, type Settings } from "./facilityWorld.ts";
-import { at, createFacility, createWorld, trapping } from "./facilityWorld.ts";
+import { FEE, INTEREST, PRINCIPAL, RESIDUAL, type Settings } from "./facilityWorld.ts";
+import { at, createFacility, createWorld, subscribeFor, trapping } from "./facilityWorld.ts";
 import { TERMS_TYPES, type Terms, deployLeases, domainOf } from "./leasesStage.ts";
 import { quick } from "./quickDeploy.ts";
 import { reusable } from "./reusable.ts";
@@ -14,24 +14,20 @@ import { reusable } from "./reusable.ts";
 
 export const [LOT_1, LOT_2] = [1n, 2n] as const;
 export const [COST_1, COST_2] = [750_000n, 500_000n] as const;
-export const AUCTION = { startBps: 8_000, floorBps: 5_000, durationSec: 7 * 86_400 };
+export const AUCTION = { startBps: 8_000, floorBps: 5_000, durationSec: 30 * 86_400 };
 export const RENT = 20_000_000_000n; // a month
 export const CURE_SEC = 5 * 86_400;
 export const [A, B, R] = [0, 1, 2] as const;
 export const [PERFORMING, CASH_TRAP, AMORTISING, ENFORCING, CLOSED] = [2n, 3n, 4n, 5n, 6n] as const;
 
-/** The facility is a loan to Carol, as a guarded deployment permits. New tests start here. */
-export const loanWorld = defineWorld(true);
-/** The facility comes from `create`, and has neither terms nor a borrower. */
-export const enforcementWorld = defineWorld(false);
+const usualWorld = reusable(() => deployWorld({}, 6));
 
-function defineWorld(isLoan: boolean) {
-  const usualWorld = reusable(() => deployWorld(isLoan, {}, 6));
-  return (covenants: Partial<Settings["covenants"]> = {}, decimals = 6) =>
-    Object.keys(covenants).length === 0 && decimals === 6 ? usualWorld() : deployWorld(isLoan, covenants, decimals);
-}
+/** The facility is a loan to Carol that lists no lots. */
+export const enforcementWorld = (covenants: Partial<Settings["covenants"]> = {}, decimals = 6) =>
+  Object.keys(covenants).length === 0 && decimals === 6 ? usualWorld() : deployWorld(covenants, decimals);
+export const loanWorld = enforcementWorld;
 
-async function deployWorld(isLoan: boolean, covenants: Partial<Settings["covenants"]>, decimals: number) {
+async function deployWorld(covenants: Partial<Settings["covenants"]>, decimals: number) {
   const base = await createWorld({ decimals });
   const { ethers, networkHelpers, unit, asset, appraisal, facilities, sponsor, alice, bob, carol, mallory, settings } =
     base;
@@ -78,25 +74,21 @@ async function deployWorld(isLoan: boolean, covenants: Partial<Settings["covenan
   /** Creates a facility that is open for subscription. */
   const created = async (changed: Partial<typeof dealSettings> = {}, factory = facilities) => {
     const all = { ...dealSettings, ...changed };
-    return getContractAt("Facility", await createFacility(factory, all, isLoan ? carol : undefined));
+    return getContractAt("Facility", await createFacility(factory, all, carol));
   };
-  /** Creates a facility with listed lots and leases, or with a table of dates. */
+  /** Creates a loan with terms. If it lists lots, its borrower is their operator, the sponsor. */
   const createdWith = async (terms: Partial<DealTermsStruct>, changed: Partial<typeof dealSettings> = {}) => {
-    const args = [
-      { ...dealSettings, ...changed },
-      { ...NO_TERMS, ...terms },
-    ] as const;
-    const address = await facilities.createWithTerms.staticCall(...args);
-    await facilities.createWithTerms(...args);
-    return getContractAt("Facility", address);
+    const borrower = terms.listings?.length ? sponsor : carol;
+    const all = { ...dealSettings, ...changed };
+    return getContractAt("Facility", await createFacility(facilities, all, borrower, terms));
   };
-  /** Subscribes every class of a facility in full. */
+  /** Fills every class of a facility. Alice, Bob and Carol hold one each. */
   const subscribed = async (facility: Facility) => {
     for (const account of [...subscribers, mallory, sponsor]) {
       await asset.connect(account).approve(facility, ethers.MaxUint256);
     }
     for (const [i, { terms }] of dealSettings.classes.entries()) {
-      await facility.connect(subscribers[i]).subscribe(i, terms.targetAssets);
+      await subscribeFor(base, facility, subscribers[i]!, i, terms.targetAssets);
     }
     return facility;
   };
