@@ -23,6 +23,9 @@ function runnerCode(isStatic: boolean): string {
 }
 const RUNNER = "0x00000000000000000000000000000000000f0ca5";
 
+/** Replaces the access manager, and answers `canCall` with "at once": mstore(0, 1) return(0, 64). */
+export const PERMITTING_CODE = "0x600160005260406000f3";
+
 interface Run {
   readonly block: string;
   /** No call may change anything. Otherwise each sees what those before it changed. */

@@ -7,7 +7,8 @@ import type { Wait } from "../../protocol/waits.ts";
 // This folder decides which permissionless calls are due; duties.ts lists them. The keeper, the exit and the
 // simulations each pass a `Caller`, which sends the calls in its own way.
 
-export type FacilityFunction = Parameters<FacilityInterface["getFunction"]>[0];
+/** `declareVacant` may be called only where `contracts.released` is set. */
+export type FacilityFunction = Parameters<FacilityInterface["getFunction"]>[0] | "declareVacant";
 
 export interface DueCall {
   readonly method: BaseContractMethod<unknown[], unknown, ContractTransactionResponse>;
@@ -48,7 +49,7 @@ export interface Watched {
   readonly isOlder: boolean;
   /** The pledged lots, ascending. */
   readonly lotIds: () => Promise<readonly bigint[]>;
-  /** The leases whose default may have left a lot vacant. */
+  /** The leases whose default may have left a lot of an older deployment vacant. */
   readonly leaseIdsOf?: (lotId: bigint) => readonly bigint[];
   /** Leases that may pay the facility. They can save a search of all leases. */
   readonly knownLeaseIds?: readonly bigint[];

@@ -23,7 +23,7 @@ const FACILITY_DUTIES = [
   { name: "funding", kind: "raise", states: ["Funding"], run: endFunding },
   { name: "collect", kind: "money", states: FUNDED, run: collect },
   { name: "sync", kind: "money", states: FUNDED, run: sync },
-  { name: "ltv", kind: "covenant", states: TESTED, run: testLtv },
+  { name: "ltv", kind: "covenant", states: [...TESTED, "EarlyAmortisation"], run: testLtv },
   { name: "countries", kind: "covenant", states: TESTED, run: testCountries },
   { name: "coverage", kind: "covenant", states: TESTED, run: testCoverage },
   { name: "margin", kind: "covenant", states: PAYING_STATES, run: showMargin },

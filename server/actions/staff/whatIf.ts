@@ -1,13 +1,10 @@
 import { toQuantity, type JsonRpcApiProvider } from "ethers";
 
-import { runCalls } from "../../protocol/callRunner.ts";
+import { PERMITTING_CODE, runCalls } from "../../protocol/callRunner.ts";
 import type { ActionContext, Call } from "../action.ts";
 
 // Runs several calls in one eth_call, as if every office's delay were over. The deployed contracts then compute the
 // effect of a change themselves, whatever their version.
-
-/** Replaces the access manager, and answers `canCall` with "at once": mstore(0, 1) return(0, 64). */
-const PERMITTING_CODE = "0x600160005260406000f3";
 
 /**
  * What each call would return after the calls before it, or null if it reverts. The whole result is undefined if the

@@ -1,14 +1,15 @@
+import { isFundingShort } from "../../actions/due/fundingEnd.ts";
 import { isDateStuck } from "../../actions/due/nextPayment.ts";
 import { amount, figureText } from "../../actions/figures.ts";
 import { eventSql, type EventName, type NamedEvent } from "../../chain/eventFields.ts";
 import { inTurn, type View } from "../../chain/events.ts";
 import { dateAt } from "../../model/dates.ts";
-import { answerOr, INTERFACES, type ContractName, type Contracts } from "../../protocol/contracts.ts";
+import { INTERFACES, type ContractName, type Contracts } from "../../protocol/contracts.ts";
 import { facilityNameOf } from "../../protocol/deal.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import { printable } from "../../protocol/printable.ts";
 import { ADMIN_ROLE_ID } from "../../protocol/restricted.ts";
-import { AUTHORITY_ROLES } from "../../protocol/roles.ts";
+import { findOffice } from "../../protocol/roles.ts";
 import type { Lease } from "../../schemas/leases.ts";
 import { shownDebt } from "../../wording/shownAmounts.ts";
 import { operationsBefore } from "../access/access.ts";
@@ -120,7 +121,7 @@ export async function factsOf(view: View, readers: Readers) {
       const roleId = access.functions.get(`${target} ${selector}`) ?? ADMIN_ROLE_ID;
       const { members } = roleOf(access, roleId);
       return {
-        role: AUTHORITY_ROLES[Number(roleId)] ?? "admin",
+        role: findOffice(roleId) ?? "admin",
         accounts: [...members.keys()],
         delaySec: Math.max(0, ...[...members.values()].map(({ delay }) => delaySecAt(delay, head.time))),
       };
@@ -176,8 +177,7 @@ async function dealOf(view: View, { tokens, contractsAfter }: Readers, created: 
     agreedClass: asksEvidence ? Number(settings.minEvidenceClass) : 0,
     hasDrawn: books.drawn > 0n,
     /** Whether its funding lasts 31 days at most. */
-    isFundingShort:
-      state === "Funding" && (await answerOr(contractsAfter(view.head).facility(address).paysSurplus(), false)),
+    isFundingShort: state === "Funding" && (await isFundingShort(contractsAfter(view.head).facility(address))),
     createdAt: Number(created.createdAt),
     raiseUntilAt: Number(settings.raiseUntilAt),
     periodStartAt: Number(books.periodStartAt),
