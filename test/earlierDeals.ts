@@ -17,7 +17,7 @@ const LEASES: Readonly<Record<string, object[]>> = {
 };
 
 export function templateWithoutCosts(startOn: string) {
-  const { operatingCosts: _, auction: __, letting: ___, ...file } = dealTemplate(startOn);
+  const { operatingCosts: _, letting: __, ...file } = dealTemplate(startOn);
   return file;
 }
 

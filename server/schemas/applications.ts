@@ -6,7 +6,7 @@ import { Address, Flag, PageLimit, U64, UnixTime, orNull, queryChoice, strict } 
 export const MAX_DEAL_LENGTH = 65_536;
 export const MAX_REASON_LENGTH = 500;
 /** The edition of the rules by which a deal file is read. It rises when the same file gives another deal. */
-export const DEAL_RULES = 3;
+export const DEAL_RULES = 4;
 const LISTED = { maxItems: 100 };
 
 export const NewApplicationSchema = Type.Object(

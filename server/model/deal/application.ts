@@ -14,7 +14,8 @@ import { parseWithRepeats } from "./repeats.ts";
 
 /** A stored application keeps the deal that its file gave when it was submitted. */
 export function rulesOf({ dealRules }: Pick<Application, "dealRules">): ReadingRules {
-  return { isOlder: dealRules === undefined, repaysBeforeRent: (dealRules ?? 0) < 3 };
+  const edition = dealRules ?? 0;
+  return { isOlder: dealRules === undefined, repaysBeforeRent: edition < 3, hasLowFloor: edition < 4 };
 }
 
 /** The deal in the text of an application, as the contracts will have it. */

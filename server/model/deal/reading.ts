@@ -9,6 +9,8 @@ export interface ReadingRules {
   readonly isOlder?: boolean;
   /** As up to version 0.7.0, and for the same reason, a date before the first rent repays principal too. */
   readonly repaysBeforeRent?: boolean;
+  /** As up to version 0.10.0, an auction's floor is a tenth of its first price unless the file says otherwise. */
+  readonly hasLowFloor?: boolean;
 }
 
 /**
@@ -28,12 +30,15 @@ export class Reading {
   readonly guesses: string[] = [];
   readonly isOlder: boolean;
   readonly repaysBeforeRent: boolean;
+  readonly hasLowFloor: boolean;
   readonly #written = new Map<string, { name: string; value: unknown }>();
   readonly #faulty: string[] = [];
 
-  constructor(decimalMarks = new Set<DecimalMark>(), { isOlder = false, repaysBeforeRent = false }: ReadingRules = {}) {
+  constructor(decimalMarks = new Set<DecimalMark>(), rules: ReadingRules = {}) {
+    const { isOlder = false, repaysBeforeRent = false, hasLowFloor = false } = rules;
     this.isOlder = isOlder;
     this.repaysBeforeRent = isOlder || repaysBeforeRent;
+    this.hasLowFloor = this.repaysBeforeRent || hasLowFloor;
     this.decimalMarks = decimalMarks;
   }
 

@@ -8,21 +8,11 @@ import type { Deal, DealClass } from "./types.ts";
 
 // Terms under which the lots of a purchase would be sold in a hurry.
 
-const [MIN_AUCTION_DAYS, USUAL_AUCTION_DAYS] = [14, 30];
+/** The factory refuses a shorter auction or a lower floor. */
+export const [MIN_AUCTION_DAYS, MIN_FLOOR_BPS] = [30, 5_000];
 
 export function checkSale(deal: Deal, { monthsOf }: Timetable, reading: Reading): void {
-  const { lots, leases, classes, reserve, auction } = deal;
-  const reason = "each further auction of a purchase lowers the price by a fifth";
-  reading.demand(
-    auction.days >= MIN_AUCTION_DAYS,
-    "/auction/days",
-    `must be at least ${MIN_AUCTION_DAYS}, because ${reason}`,
-  );
-  if (auction.days < USUAL_AUCTION_DAYS)
-    reading.notes.push(
-      `Buyers have only ${auction.days} days before ${reason}. Raise auction.days to ${USUAL_AUCTION_DAYS}.`,
-    );
-
+  const { lots, leases, classes, reserve } = deal;
   const rents = leases.map(
     ({ lot, rent = "0", gpuHourRate = "0" }) =>
       assetsOf(rent) + assetsOf(gpuHourRate) * BigInt(lots[lot]!.gpuCount) * MONTH_HOURS,

@@ -1,0 +1,96 @@
+import { max, min, sum } from "../protocol/bigints.ts";
+import { DAY_SEC, YEAR_SEC } from "../protocol/seconds.ts";
+import { BPS } from "../protocol/units.ts";
+import { dateAt } from "./dates.ts";
+import { ceilDiv, leftAfter, type Schedule } from "./schedule.ts";
+import { reserveDue } from "./steps.ts";
+import type { ClassTerms, FacilityTerms } from "./types.ts";
+
+// The gap of a loan is what its lenders lack if the borrower pays as scheduled, and stops when the collateral covers
+// least. No covenant prevents that, so only the loan's size can. On each date it is:
+//
+//   debt + 270 days' interest − reserve − book value 270 days later − (rated lessees' listed rent to come − senior fees)
+
+/** The time that a default, the enforcement and a sale take. */
+export const GAP_DAYS = 270;
+const GAP_SEC = BigInt(GAP_DAYS * DAY_SEC);
+
+/** A loan at one time, from a deal file or from the chain. Amounts are base units of its token. */
+export interface GapInputs {
+  readonly terms: FacilityTerms;
+  /** The first time that is tested, and the index of the first payment date after it that has not been run. */
+  readonly fromAt: bigint;
+  readonly nextIndex: number;
+  /** The senior classes, in the order of `terms.classes`. Before the draw, `scheduleOf` the target is the schedule. */
+  readonly seniors: readonly { readonly outstandingAssets: bigint; readonly schedule: Schedule }[];
+  /** What the reserve holds. Rent that would fill it later does not count. */
+  readonly reserveAssets: bigint;
+  /** The book value of all lots. */
+  readonly bookAssetsAt: (timeAt: bigint) => bigint;
+  /** The unpaid months of rated lessees' listed leases, each at its end and after the largest credits. */
+  readonly rents: readonly { readonly endAt: bigint; readonly assets: bigint }[];
+}
+
+/** The largest gap with its parts. It is 0 or less if the loan has none. */
+export interface Gap {
+  readonly assets: bigint;
+  readonly at: bigint;
+  readonly debtAssets: bigint;
+  readonly interestAssets: bigint;
+  readonly reserveAssets: bigint;
+  readonly bookAssets: bigint;
+  /** After the senior fees. Fixed fees can make it negative. */
+  readonly rentAssets: bigint;
+}
+
+export function measureGap(inputs: GapInputs): Gap {
+  const { terms, fromAt, nextIndex, seniors } = inputs;
+  const dateCount = Math.max(...terms.classes.map(({ termMonthCount }) => termMonthCount));
+  let widest = measureAfter(inputs, nextIndex - 1, fromAt);
+  for (let index = nextIndex; index < dateCount - 1 && seniors.length > 0; index++) {
+    const gap = measureAfter(inputs, index, max(fromAt, dateAt(terms, index)));
+    if (gap.debtAssets > 0n && gap.assets > widest.assets) widest = gap;
+  }
+  return widest;
+}
+
+/** The gap if the date of this index is the last that the borrower pays. */
+function measureAfter(inputs: GapInputs, index: number, at: bigint): Gap {
+  const { terms, seniors, nextIndex } = inputs;
+  const debts = seniors.map(({ outstandingAssets, schedule }, place) =>
+    index < nextIndex ? outstandingAssets : min(outstandingAssets, findLeft(terms.classes[place]!, schedule, index)),
+  );
+  const debtAssets = sum(debts);
+  const yearly = sum(debts.map((assets, place) => assets * findHighestCouponBps(terms, terms.classes[place]!)));
+  const interestAssets = ceilDiv(yearly * GAP_SEC, BPS * BigInt(YEAR_SEC));
+  const reserveAssets = min(inputs.reserveAssets, reserveDue(terms, debtAssets));
+  const bookAssets = inputs.bookAssetsAt(at + GAP_SEC);
+  const rentAssets = sumNetRent(inputs, index, at);
+  const assets = debtAssets === 0n ? 0n : debtAssets + interestAssets - reserveAssets - bookAssets - rentAssets;
+  return { assets, at, debtAssets, interestAssets, reserveAssets, bookAssets, rentAssets };
+}
+
+/** A sequential class has no schedule. The test of the cover counts its principal in equal parts, and so does this. */
+function findLeft({ principalKind, termMonthCount }: ClassTerms, schedule: Schedule, index: number): bigint {
+  if (principalKind !== "Sequential") return leftAfter(schedule, index);
+  return ceilDiv(schedule.startAssets * BigInt(Math.max(0, termMonthCount - 1 - index)), BigInt(termMonthCount));
+}
+
+/** A floating index counts at its cap, and a ratchet at its highest margin. */
+function findHighestCouponBps({ ratchet }: FacilityTerms, { couponBps, floating }: ClassTerms): bigint {
+  return couponBps + (floating?.capBps ?? 0n) + ratchet.map(({ marginBps }) => marginBps).reduce(max, 0n);
+}
+
+/** What the later dates leave of the rent after senior fees, until the sale or until the last rent. */
+function sumNetRent({ terms, rents, nextIndex }: GapInputs, lastIndex: number, at: bigint): bigint {
+  let left = lastIndex < nextIndex ? rents : rents.filter(({ endAt }) => endAt > at);
+  let netAssets = 0n;
+  for (let index = lastIndex + 1; left.length > 0 || dateAt(terms, index) <= at + GAP_SEC; index++) {
+    const dueAt = dateAt(terms, index);
+    const rentAssets = sum(left.filter(({ endAt }) => endAt <= dueAt).map(({ assets }) => assets));
+    left = left.filter(({ endAt }) => endAt > dueAt);
+    const fees = terms.fees.map((fee) => min(fee.capAssets, fee.fixedAssets + (rentAssets * fee.collectionsBps) / BPS));
+    netAssets += rentAssets - sum(fees);
+  }
+  return netAssets;
+}
