@@ -195,7 +195,8 @@ export function actorsOf(
       const [senior, residual] = place.classTokens as [string, string];
       const claimed = [];
       for (const investor of cast.investors) claimed.push(await claim(investor, senior));
-      claimed.push(await claim(cast.equity, residual));
+      const isOperatorsLoan = (await as(cast.keeper).facility(place.address).borrower()) === cast.operator.address;
+      claimed.push(await claim(isOperatorsLoan ? cast.operator : cast.equity, residual));
       const story = [`holders claim ${claimed.map(dollars).join(" + ")}`];
       await apart("the appraisal", appraise());
       const firstSteps = isOlderSystem(addresses) ? [trade] : [trade, borrow];

@@ -9,7 +9,7 @@ import type { Addresses, Deployment } from "../server/protocol/deployment.ts";
 import { RESIDUAL_BPS } from "../server/protocol/hardware/gpuModels.ts";
 import { identityAnchor, nodeKeyHash } from "../server/protocol/telemetry/identity.ts";
 import { identityRootOf } from "../server/protocol/telemetry/identityTree.ts";
-import { listedTerms, type Listing } from "../server/protocol/financing/listing.ts";
+import { listedTerms } from "../server/protocol/financing/listing.ts";
 import { BONDS, LLTV_WAD } from "../server/deploy/parameters.ts";
 import type { Hex } from "../server/protocol/bytes.ts";
 import { NO_CLAUSES } from "../server/protocol/lease.ts";
@@ -26,6 +26,7 @@ import { COUNTRY, PLAIN_DEBT, facilitySettings, openFacility, reserveTargetOf, t
 import { openFeeds, openPrice } from "./feeds.ts";
 import type { FleetLot } from "./fleet.ts";
 import { fixDay, modelsOf } from "./quotes.ts";
+import { sizeLoan, type Security } from "./sizing.ts";
 
 export interface SeedOptions {
   seed: string;
@@ -43,6 +44,7 @@ export interface SeedOptions {
   isReserveFunded?: boolean;
   isListed?: boolean | undefined;
   isPurchase?: boolean | undefined;
+  hasLettingRules?: boolean;
   operatingCosts?: "added" | "included" | undefined;
   covenants?: Partial<Record<"covenantCureSec" | "minCoverageBps", number>> | undefined;
 }
@@ -83,6 +85,7 @@ export interface Seeded {
 const UNITS_PER_CENT = 10_000n; // the settlement token has six decimals
 /** How long curves and ratings are valid. Their owners renew them before. */
 const INPUT_SEC = 400 * DAY_SEC;
+const FLEET_AGE_SEC = 30 * DAY_SEC;
 const GIFT_ASSETS = 1_000_000n * UNITS_PER_CENT;
 /** The part of its hours that a metered lot is expected to sell. */
 const METERED_USE_BPS = 7_000n;
@@ -102,14 +105,17 @@ export async function seed(options: SeedOptions, form = chooseForm(options)): Pr
 
   const costs = fleet.map(costOf);
   const costAssets = sum(costs);
-  const seniorAssets = (costAssets * DEAL.seniorShareBps) / 10_000n;
   await admit(options, as(cast.admin));
   if (form.equity !== cast.equity)
     await presentCredential(options, as(cast.admin), form.equity.address, genesisAt - DAY_SEC);
   const firmCount = form.isHourly ? 1 : fleet.length;
   const operatingFee = operatingFeeOf(options, fleet, firmCount);
-  const initialReserveAssets = options.isReserveFunded === true ? reserveTargetOf(seniorAssets) : 0n;
-  const amounts = { seniorAssets, costAssets, initialReserveAssets, operatingFee };
+  const settingsFor = (seniorAssets: bigint) => makeSettings(options, { seniorAssets, costAssets, operatingFee });
+  const seniorAssets =
+    isListed && !isPurchase
+      ? sizeLoan(describeSecurity(options, costAssets), settingsFor)
+      : (costAssets * DEAL.seniorShareBps) / BPS;
+  const settings = settingsFor(seniorAssets);
   const lots = fleet.map((lot, index) => ({ ...lot, lotId: BigInt(index + 1) }));
   const letLot = (index: number, payee: string) =>
     openLease(options, lots[index]!, {
@@ -124,9 +130,11 @@ export async function seed(options: SeedOptions, form = chooseForm(options)): Pr
   if (isListed)
     for (let index = 0; index < firmCount; index++) listedLeaseIds.push(await letLot(index, cast.operator.address));
   const listings = isListed ? lots.map(({ lotId }, index) => ({ lotId, leaseId: listedLeaseIds[index] ?? 0n })) : [];
-  const { facility, classTokens } = await createFacility(options, form, amounts, listings);
+  const letting = isPurchase || options.hasLettingRules === true ? lettingRulesOf(USUAL_LETTING) : undefined;
+  const terms = listedTerms(addresses.bonds, listings, [], letting);
+  const { facility, classTokens } = await openFacility(as(cast.admin), form.create(as(cast.admin), settings, terms));
   const halfAssets = seniorAssets / 2n;
-  const residualAssets = costAssets + initialReserveAssets - seniorAssets;
+  const residualAssets = costAssets + settings.initialReserveAssets - seniorAssets;
   const giftAssets = options.hasDemo === true ? await subscribeGifts(options, facility, seniorAssets) : 0n;
   await raise(options, facility, [
     [cast.investors[0]!, 0, halfAssets],
@@ -221,7 +229,7 @@ async function registerFleet(
       const owned = { nodeId: String(nodeId), nodeKeyHash: nodeKeyHash(x, y) };
       for (const gpu of host.gpus) devices.push({ name: gpu.uuid, anchor: identityAnchor(gpu.uuid), ...owned });
     }
-    const commissionedAt = genesisAt - 30 * DAY_SEC;
+    const commissionedAt = genesisAt - FLEET_AGE_SEC;
     const root = identityRootOf(devices);
     await send(operator.registry.registerLot(1, id(lot.model.name), lot.gpuCount, costOf(lot), commissionedAt, root));
     const lotId = identities.length + 1;
@@ -276,35 +284,26 @@ export async function presentCredential(
   await send(gate.present(gateCredential(credential), signature));
 }
 
-async function createFacility(
-  options: SeedOptions,
-  form: Form,
-  amounts: Pick<Offering, "seniorAssets" | "costAssets" | "initialReserveAssets" | "operatingFee">,
-  listings: readonly Listing[],
-): Promise<{ facility: string; classTokens: string[] }> {
-  const {
-    cast,
-    addresses,
-    genesisAt,
-    firstPaymentAt,
-    callableAt = 0,
-    isPurchase = false,
-    covenants: changed,
-  } = options;
+function makeSettings(options: SeedOptions, amounts: Pick<Offering, "seniorAssets" | "costAssets" | "operatingFee">) {
+  const { cast, addresses, genesisAt, firstPaymentAt, callableAt = 0 } = options;
   const settings = facilitySettings(addresses, cast, {
     name: "Rackbond One",
     symbol: "RB1",
     ...amounts,
+    initialReserveAssets: options.isReserveFunded === true ? reserveTargetOf(amounts.seniorAssets) : 0n,
     raiseUntilAt: genesisAt + DAY_SEC,
     firstPaymentAt,
   });
-  const isTabled = isPurchase && callableAt !== 0;
+  const isTabled = options.isPurchase === true && callableAt !== 0;
   settings.classes.at(-1)!.terms.scheduledWad = [...(options.callPricesWad ?? (isTabled ? [WAD] : []))];
-  const letting = isPurchase ? lettingRulesOf(USUAL_LETTING) : undefined;
-  const covenants = { ...settings.covenants, ...changed };
-  const terms = listedTerms(addresses.bonds, listings, [], letting);
-  const admin = contractsAt(addresses, cast.admin.connect(options.provider));
-  return await openFacility(admin, form.create(admin, Object.assign(settings, { covenants, callableAt }), terms));
+  return Object.assign(settings, { covenants: { ...settings.covenants, ...options.covenants }, callableAt });
+}
+
+function describeSecurity(options: SeedOptions, costAssets: bigint): Security {
+  const { genesisAt, startAt } = options;
+  const lot = options.fleet[0]!;
+  const rentAssets = hourlyRentOf(options, lot) * BigInt(lot.gpuCount) * MONTH_HOURS;
+  return { costAssets, commissionedAt: genesisAt - FLEET_AGE_SEC, drawnAt: genesisAt, startAt, rentAssets };
 }
 
 async function raise(

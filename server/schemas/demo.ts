@@ -4,7 +4,7 @@ import { Address, Amount, Count, U64, UnixTime, oneOf, orNull, strict } from "..
 // The demo of the main job: what it offers to visitors, and what they may ask of it. No other server has it.
 
 export const DEMO_ROLES = ["investor", "operator", "auditor", "buyer", "lessee", "sponsor", "staff"] as const;
-export const DEMO_SKIPS = ["hour", "day", "payment"] as const;
+export const DEMO_SKIPS = ["hour", "day", "week", "payment"] as const;
 
 /**
  * How the world's time passes. `Steady`: a second each second. `Racing`: as fast as it goes, until `untilAt`. `Driven`:

@@ -11,9 +11,10 @@ import type { Wallet } from "ethers";
 
 import { gpuModel } from "../../world/catalogue.ts";
 import { generateHost } from "../../world/exporter.ts";
-import { createdIn, facilitySettings } from "../../world/facility.ts";
+import { facilitySettings } from "../../world/facility.ts";
 import { fixDay } from "../../world/quotes.ts";
 import { fund } from "../../world/seed.ts";
+import { createLoan } from "../worlds/loans.ts";
 import type { Closing } from "../../server/base/closing.ts";
 import { askOwn } from "../../server/localChain/rpc.ts";
 import { contractsAt, send, sendAppraisal } from "../../server/protocol/contracts.ts";
@@ -113,7 +114,7 @@ export async function desertedChain(closing: Closing, release?: Release) {
         raiseUntilAt: PAYMENT_AT + DAY,
         firstPaymentAt: at("2026-03-03"),
       };
-      return createdIn(await send(contracts.facilities.create(facilitySettings(addresses, cast, offering))));
+      return await createLoan(contracts, facilitySettings(addresses, cast, offering), cast.equity);
     },
     async reset() {
       await provider.send("evm_revert", [snapshot]);

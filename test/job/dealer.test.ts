@@ -50,8 +50,8 @@ describe("trading in the demo", function () {
   };
   const expectQuotes = async () => {
     const orders = (await ordersOf(job.world.cast.dealer)).map(({ order }) => order);
-    expect(orders, said.join("\n")).to.have.length(4);
-    for (const one of (await get<FacilityValue>(`v1/facilities/${place().address}/value`)).classes) {
+    expect(orders, said.join("\n")).to.have.length(2);
+    for (const one of (await get<FacilityValue>(`v1/facilities/${place().address}/value`)).classes.slice(0, -1)) {
       const cleanAssets = (Number(one.exitAssets) + Number(one.entryAssets)) / 2 - Number(one.accruedAssets);
       for (const isSell of [true, false]) {
         const { assets, shares } = orders.find((order) => order.shareToken === one.token && order.isSell === isSell)!;
@@ -72,7 +72,7 @@ describe("trading in the demo", function () {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it("quotes both sides of each class, and sends nothing in a second turn", async () => {
+  it("quotes both sides of the senior class, leaves the borrower its equity, and sends nothing in a second turn", async () => {
     await expectQuotes();
     const block = await job.provider.getBlockNumber();
     await job.demo!.answer();

@@ -14,9 +14,8 @@ import { startJob, type Job } from "../../world/job.ts";
 import type { RunOptions } from "../../world/options.ts";
 import { fund } from "../../world/seed.ts";
 import { takeTimeline } from "../../world/timeline.ts";
-import { buildWorld } from "../../world/world.ts";
 import { optionsIn } from "../worlds/month.ts";
-import { deployRelease } from "../worlds/older.ts";
+import { buildOlderWorld } from "../worlds/older.ts";
 
 /** Leaves a demo on the contracts of 0.10.0 in a folder, before its first hour. */
 async function seedOlderDemo(folder: string, options: RunOptions): Promise<void> {
@@ -29,7 +28,7 @@ async function seedOlderDemo(folder: string, options: RunOptions): Promise<void>
     const fleet = fleetOf({ ...options, startAt: timeline.startAt });
     const deal = { isReserveFunded: true, isPurchase: true, operatingCosts: "added", hasDemo: true } as const;
     const plan = { ...timeline, ...deal, seed: options.seed, provider, fleet, folder, isHandedOver: true };
-    await buildWorld(plan, deployRelease.bind(null, "0.10.0"));
+    await buildOlderWorld("0.10.0", plan);
   } finally {
     provider.destroy();
     await chain.stop();

@@ -1,4 +1,4 @@
-import type { Wallet } from "ethers";
+import { ZeroAddress, type Wallet } from "ethers";
 
 import type { ActionContext } from "../../server/actions/action.ts";
 import { farSideOf } from "../../server/actions/trading/farPrice.ts";
@@ -42,7 +42,9 @@ export async function deal(scene: Scene): Promise<void> {
   const asset = await unitOf({ contracts }, addresses.asset);
   const dealer: Dealer = { scene, signer, account, deployment, provider, contracts, asset, api };
   const { classes } = await api.request<FacilityValue>("GET", `v1/facilities/${scene.facilities.performing}/value`);
-  for (const { token, classIndex, isUsable, totalShares, accruedAssets } of classes) {
+  // A loan's borrower keeps its equity, so there is none to trade.
+  const isLoan = (await contracts.facility(scene.facilities.performing).borrower()) !== ZeroAddress;
+  for (const { token, classIndex, isUsable, totalShares, accruedAssets } of isLoan ? classes.slice(0, -1) : classes) {
     const { asks, bids } = await bookIn(dealer, token);
     const own = [...asks, ...bids].filter(({ order }) => order.maker === account);
     const value = isUsable ? await readShareValue(dealer, token) : undefined;

@@ -8,7 +8,7 @@ import type { Deployment } from "../../server/protocol/deployment.ts";
 import { DAY_SEC } from "../../server/protocol/seconds.ts";
 import type { Cast } from "../cast.ts";
 import { GPU_MODELS } from "../catalogue.ts";
-import { PLAIN_DEBT, createdIn, facilitySettings, reserveTargetOf, type Offering } from "../facility.ts";
+import { PLAIN_DEBT, facilitySettings, openFacility, reserveTargetOf, type Offering } from "../facility.ts";
 import { openPrice } from "../feeds.ts";
 import { addModel, fund, operatingFeeOf, presentCredential, type SeedOptions } from "../seed.ts";
 import { orderOf, placeOrder } from "./order.ts";
@@ -54,10 +54,10 @@ export async function seedDemo(options: SeedOptions): Promise<Place[]> {
     const amounts = { initialReserveAssets, costAssets: offering.costAssets - initialReserveAssets };
     const settings = { ...facilitySettings(addresses, cast, { ...offering, ...amounts }), advanceBps };
     const terms = listedTerms(addresses.bonds, listings, [], lettingRulesOf(USUAL_LETTING));
-    const receipt = await send(
+    const { facility, classTokens } = await openFacility(
+      admin,
       admin.facilities.createWithOwnership(settings, terms, PLAIN_DEBT, borrower === ZeroAddress, borrower),
     );
-    const { facility, classTokens } = createdIn(receipt);
     const prices = [];
     for (const index of classTokens.keys())
       prices.push(await openPrice(cast.admin.connect(provider), addresses, facility, index));

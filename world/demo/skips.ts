@@ -9,9 +9,11 @@ interface Dated {
 
 /**
  * The end of the last hour of a skip, given the end of the open hour. A skip to a payment date stops at the first that
- * any running facility has ahead, and takes a day if there is none.
+ * any running facility has ahead, and takes a day if there is none. After a week, a call that the security agent has
+ * scheduled in the open hour is due.
  */
 export async function skipEndAt(until: DemoSkip, hourEndAt: number, facilities: readonly Dated[]): Promise<number> {
+  if (until === "week") return hourEndAt + 7 * DAY_SEC;
   const datesAt = [];
   for (const facility of until === "payment" ? facilities : []) {
     if (!LIVE_STATES.includes(FACILITY_STATES[Number(await facility.state())]!)) continue;

@@ -19,11 +19,13 @@ import { FACILITY_STATES } from "../../server/protocol/deal.ts";
 import { openingAssets } from "../../server/protocol/leaseTerms.ts";
 import { printable } from "../../server/protocol/printable.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
+import { findMisassigned } from "../../server/protocol/securityAgent.ts";
 import { headAt } from "../blockTime.ts";
 import { fund, presentCredential } from "../seed.ts";
 import { deliverLots } from "./delivery.ts";
 import { carryOut } from "./plans.ts";
 import type { Scene } from "./scene.ts";
+import { giveRoles } from "./staffOffices.ts";
 
 // The parties that a visiting sponsor needs: offices, operator, lessee and investors. They use the plans that people
 // use, judge nothing, and take one stage a turn, so that the sponsor can follow.
@@ -43,6 +45,7 @@ export async function answerApplication(
   if (!scene.takesNewBusiness) return;
   const issuer = await contextOf(scene, scene.cast.offices.ISSUER);
   if (facility !== null) {
+    if ((await findMisassigned(issuer, facility)).length > 0) await giveRoles(scene, facility);
     await raise(scene, issuer, await dossierOf(issuer, applicationId), facility);
     return;
   }

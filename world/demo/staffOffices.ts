@@ -1,7 +1,9 @@
 import { AbiCoder, keccak256, toBeHex, toQuantity } from "ethers";
 
-import { roleCalls, ROLES } from "../../server/deploy/governance.ts";
+import { ROLES } from "../../server/deploy/governance.ts";
+import { facilityCalls } from "../../server/deploy/handover.ts";
 import { INTERFACES, send } from "../../server/protocol/contracts.ts";
+import { isOlderSystem } from "../../server/protocol/released.ts";
 import { headAt } from "../blockTime.ts";
 import type { Scene } from "./scene.ts";
 
@@ -15,8 +17,13 @@ const SCHEDULES_SLOT = 2;
 
 export async function appointStaff(scene: Scene, account: string): Promise<void> {
   const { authority, gate } = scene.as(scene.cast.usher);
-  for (const { roleId, delaySec } of [ROLES.RATER, ROLES.RISK, ROLES.ISSUER, ROLES.ARBITER, ROLES.AGENT]) {
-    const data = INTERFACES.authority.encodeFunctionData("grantRole", [roleId, account, Math.min(delaySec, DELAY_SEC)]);
+  const shortened = [ROLES.RATER, ROLES.RISK, ROLES.ISSUER, ROLES.ARBITER, ROLES.AGENT].map(({ roleId, delaySec }) => ({
+    roleId,
+    delaySec: Math.min(delaySec, DELAY_SEC),
+  }));
+  // Nobody may subscribe while an agent's notice is shorter than seven days, so a visitor skips that week instead.
+  for (const { roleId, delaySec } of isOlderSystem(scene.addresses) ? shortened : [...shortened, ROLES.ENFORCER]) {
+    const data = INTERFACES.authority.encodeFunctionData("grantRole", [roleId, account, delaySec]);
     if (!(await authority.hasRole(roleId, account)).isMember) await administer(scene, data);
   }
   if (!(await gate.isProvider(account))) await send(gate.listProvider(account, true));
@@ -25,8 +32,7 @@ export async function appointStaff(scene: Scene, account: string): Promise<void>
 /** Gives a new facility's functions to their offices. */
 export async function giveRoles(scene: Scene, address: string): Promise<void> {
   const tokens = scene.deployment.facilities.find((one) => one.address === address)!.classTokens;
-  const calls = [...roleCalls("facility", address), ...tokens.flatMap((token) => roleCalls("classToken", token))];
-  for (const data of calls) await administer(scene, data);
+  for (const data of facilityCalls(address, tokens)) await administer(scene, data);
 }
 
 async function administer({ cast, addresses, provider, as }: Scene, data: string): Promise<void> {

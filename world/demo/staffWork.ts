@@ -21,7 +21,7 @@ import { headAt } from "../blockTime.ts";
 import { fund } from "../seed.ts";
 import type { Scene } from "./scene.ts";
 import { act, answerApplication, applicationsOf, contextOf } from "./sponsors.ts";
-import { appointStaff, giveRoles } from "./staffOffices.ts";
+import { appointStaff } from "./staffOffices.ts";
 
 // The work that waits for visiting staff. The rating, the curve and the standstill belong to a small facility with its
 // own lessee and GPU model, so the rest of the demo keeps its prices if a visitor leaves them undone.
@@ -120,7 +120,6 @@ async function openFacility(scene: Scene): Promise<void> {
   await send(facility.startFunding());
   await act(scene, sponsor, (own) => drawOnLot.plan(own, { lot: BigInt(dossier.lotIds[0]!), payOperator: true }));
   if (FACILITY_STATES[Number(await facility.state())] === "Funding") await send(facility.startPerforming());
-  await giveRoles(scene, dossier.facility);
   await send(
     as(cast.offices.AGENT)
       .facility(dossier.facility)

@@ -10,10 +10,11 @@ import { nodeKeyHash } from "../../../server/protocol/telemetry/identity.ts";
 import { identityRootOf } from "../../../server/protocol/telemetry/identityTree.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
 import { DEAL, gpuModel } from "../../../world/catalogue.ts";
-import { COUNTRY, createdIn, facilitySettings } from "../../../world/facility.ts";
+import { COUNTRY, facilitySettings } from "../../../world/facility.ts";
 import { addModel, costOf, fund, seed, type SeedOptions } from "../../../world/seed.ts";
+import { createLoan } from "../../worlds/loans.ts";
 
-// Registers, finances and lets a fleet. The first two lots are the deal of `npm start`, whose shares have a market. The
+// Registers, finances and lets a fleet. The first two lots are the seed's loan, whose shares have a market. The
 // others are of another model, and have a take-or-pay lease each, in facilities of equal size.
 
 const OTHER_FACILITY_COUNT = 4;
@@ -56,7 +57,7 @@ export async function openDeals(options: Options, lots: readonly SimLot[], payme
       raiseUntilAt: genesisAt + DAY_SEC,
       firstPaymentAt: paymentAt,
     });
-    const { facility: address, classTokens } = createdIn(await send(as(cast.admin).facilities.create(settings)));
+    const { facility: address, classTokens } = await createLoan(as(cast.admin), settings, cast.equity);
     facilities.push({ address, classTokens, prices: [], markets: [] });
     const facility = as(cast.equity).facility(address);
     await fund(options, cast.equity, address, costAssets);

@@ -1,10 +1,11 @@
 import { expect } from "chai";
 
+import { ROLES } from "../../../server/deploy/governance.ts";
 import { FACILITY_STATES } from "../../../server/protocol/deal.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import { skipEndAt } from "../../../world/demo/skips.ts";
 
-describe("the demo's skip to the next payment date", () => {
+describe("the demo's skips", () => {
   const facility = (state: (typeof FACILITY_STATES)[number], day: number) => ({
     state: () => Promise.resolve(BigInt(FACILITY_STATES.indexOf(state))),
     nextPaymentAt: () => Promise.resolve(BigInt(day * DAY_SEC)),
@@ -20,5 +21,9 @@ describe("the demo's skip to the next payment date", () => {
     const idle = [facility("Raising", 30), facility("Closed", 31), facility("Performing", 28)];
     expect(await dayAfter(...idle, facility("Performing", 59))).to.equal(59);
     expect(await dayAfter(...idle)).to.equal(29);
+  });
+
+  it("skips a week that outlasts the delay of an agent's call from the end of the open hour", async () => {
+    expect(await skipEndAt("week", HOUR_SEC, [facility("Performing", 3)])).to.equal(HOUR_SEC + ROLES.ENFORCER.delaySec);
   });
 });

@@ -132,7 +132,12 @@ export const startWords = inBoth({
     },
     now: (time: string) => `On the chain it is ${time}.`,
     ahead: (span: string) => `That is ${span} ahead of your clock.`,
-    skips: { hour: "Skip to the next report", day: "Skip a day", payment: "Skip to the next payment date" },
+    skips: {
+      hour: "Skip to the next report",
+      day: "Skip a day",
+      week: "Skip a week",
+      payment: "Skip to the next payment date",
+    },
     skipHint:
       "Every hour is still simulated, so a month takes some minutes. Skipping cannot be undone, and afterwards the readings of a real agent come too late.",
     commands: "The same account on the command line",
@@ -268,7 +273,7 @@ export const startWords = inBoth({
     },
     now: (time) => `チェーン上の現在時刻は${time}です。`,
     ahead: (span) => `お手元の時計より${span}進んでいます。`,
-    skips: { hour: "次の報告まで進める", day: "1日進める", payment: "次の分配日まで進める" },
+    skips: { hour: "次の報告まで進める", day: "1日進める", week: "1週間進める", payment: "次の分配日まで進める" },
     skipHint:
       "すべての時間をシミュレーションするため、1か月には数分かかります。進めた時間は戻せず、その後は実際のエージェントの計測値が間に合わなくなります。",
     commands: "同じアカウントをコマンドラインで使う",

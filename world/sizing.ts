@@ -1,0 +1,57 @@
+import { measureGap, type Gap } from "../server/model/loanGap.ts";
+import { curveBpsOf } from "../server/model/risk/value.ts";
+import { scheduleOf } from "../server/model/schedule.ts";
+import { termsOf, type SettingsJson } from "../server/model/settings.ts";
+import { max } from "../server/protocol/bigints.ts";
+import { RESIDUAL_BPS } from "../server/protocol/hardware/gpuModels.ts";
+import { YEAR_SEC } from "../server/protocol/seconds.ts";
+import { BPS } from "../server/protocol/units.ts";
+import { DEAL } from "./catalogue.ts";
+import type { facilitySettings } from "./facility.ts";
+import { monthStartAt } from "./timeline.ts";
+
+// Sizes the main job's loan. A recorded fleet can have little fixed rent, and its loan must then be smaller.
+
+type Settings = ReturnType<typeof facilitySettings>;
+
+/** What secures a loan. Hourly rent counts for nothing. */
+export interface Security {
+  readonly costAssets: bigint;
+  readonly commissionedAt: number;
+  readonly drawnAt: number;
+  /** The listed lease's start, and its monthly rent before credits. */
+  readonly startAt: number;
+  readonly rentAssets: bigint;
+}
+
+const STEP_BPS = 125n;
+
+/** The catalogue's share of the cost, or the largest smaller one that leaves the loan without a gap. */
+export function sizeLoan(security: Security, makeSettings: (seniorAssets: bigint) => Settings): bigint {
+  for (let shareBps: bigint = DEAL.seniorShareBps; shareBps > 0n; shareBps -= STEP_BPS) {
+    const seniorAssets = (security.costAssets * shareBps) / BPS;
+    if (measureLoan(security, makeSettings(seniorAssets)).assets <= 0n) return seniorAssets;
+  }
+  throw new Error("the fleet is worth too little to secure a loan; give its models higher rents");
+}
+
+function measureLoan({ costAssets, commissionedAt, drawnAt, startAt, rentAssets }: Security, settings: Settings): Gap {
+  const text = JSON.stringify(settings, (_, value: unknown) => (typeof value === "object" ? value : String(value)));
+  const terms = termsOf(JSON.parse(text) as SettingsJson);
+  const senior = terms.classes[0]!;
+  const firmAssets = (rentAssets * (BPS - DEAL.sla.map(({ creditBps }) => creditBps).reduce(max, 0n))) / BPS;
+  const curve = { residualBps: [...RESIDUAL_BPS] };
+  return measureGap({
+    terms,
+    fromAt: BigInt(drawnAt),
+    nextIndex: 0,
+    seniors: [{ outstandingAssets: senior.targetAssets, schedule: scheduleOf(senior, senior.targetAssets) }],
+    reserveAssets: terms.initialReserveAssets,
+    bookAssetsAt: (at) =>
+      (costAssets * BigInt(Math.floor(curveBpsOf(curve, (Number(at) - commissionedAt) / YEAR_SEC)))) / BPS,
+    rents: Array.from({ length: Number(DEAL.termMonths) }, (_, month) => ({
+      endAt: BigInt(monthStartAt(startAt, month + 1)),
+      assets: firmAssets,
+    })),
+  });
+}
