@@ -11,13 +11,14 @@ import {
   FUNCTIONS,
   OFFICES,
   ROLES,
+  listSeatRoles,
   roleCalls,
   type AnyOffice,
   type Governed,
   type Office,
 } from "./governance.ts";
 
-/** The account that holds each office after the hand-over. The security agent may be appointed later. */
+/** The account that holds each office after the hand-over. Only an older deployment may lack a security agent. */
 export type Seats = Readonly<Record<Exclude<Office, "AGENT">, string> & Partial<Record<"AGENT" | VaultOffice, string>>>;
 
 /** The offices of a deployment, the administrator's first. An older one also has those of its vaults. */
@@ -31,6 +32,18 @@ export function filledSeats(seats: Seats): { office: AnyOffice; account: string 
     const account = seats[office];
     return account === undefined ? [] : [{ office, account }];
   });
+}
+
+/** Each role that the seats give, with its account. */
+export function listSeatedRoles(seats: Seats, addresses: Pick<Addresses, "vault">) {
+  return filledSeats(seats).flatMap(({ office, account }) =>
+    listSeatRoles(office, isOlderSystem(addresses)).map((role) => ({ role, account })),
+  );
+}
+
+/** The roles that the deployer has until the hand-over, the administrator's first. */
+export function listDeployersRoles(addresses: Pick<Addresses, "vault">): (keyof typeof ALL_ROLES)[] {
+  return selectOffices(addresses).flatMap((office) => listSeatRoles(office, isOlderSystem(addresses)));
 }
 
 /** What the hand-over needs to know of a deployment. */
@@ -69,8 +82,8 @@ function clonesOf(facility: string, classTokens: readonly string[]): GovernedTar
  * administrator can give functions their roles. Until then only the administrator can call the restricted functions of
  * the facility and its tokens, after its own delay.
  */
-export function facilityCalls(facility: string, classTokens: readonly string[]): string[] {
-  return clonesOf(facility, classTokens).flatMap(({ contract, target }) => roleCalls(contract, target));
+export function facilityCalls(facility: string, classTokens: readonly string[], isOlder = false): string[] {
+  return clonesOf(facility, classTokens).flatMap(({ contract, target }) => roleCalls(contract, target, isOlder));
 }
 
 /** The call after which every change to a contract's access rules waits, even for an administrator without a delay. */
@@ -91,17 +104,18 @@ export async function handOver(deployment: Place, deployer: Signer, seats: Seats
 export function handOverCall(deployment: Place, deployer: string, seats: Seats): string {
   const call = INTERFACES.authority.encodeFunctionData.bind(INTERFACES.authority);
   if (Object.values(seats).includes(deployer)) throw new Error("who deployed keeps no role");
+  const isOlder = isOlderSystem(deployment.addresses);
   const calls = [
-    ...deployment.facilities.flatMap(({ address, classTokens }) => facilityCalls(address, classTokens)),
+    ...deployment.facilities.flatMap(({ address, classTokens }) => facilityCalls(address, classTokens, isOlder)),
     ...governedTargets(deployment).map(({ target }) => adminDelayCall(target)),
     ...vaultsOf(deployment).map(({ address }) => adminDelayCall(address)),
-    ...filledSeats(seats).map(({ office, account }) =>
-      call("grantRole", [ALL_ROLES[office].roleId, account, ALL_ROLES[office].delaySec]),
+    ...listSeatedRoles(seats, deployment.addresses).map(({ role, account }) =>
+      call("grantRole", [ALL_ROLES[role].roleId, account, ALL_ROLES[role].delaySec]),
     ),
     // The administrator's role is revoked last, because it is needed to revoke the others.
-    ...selectOffices(deployment.addresses)
+    ...listDeployersRoles(deployment.addresses)
       .toReversed()
-      .map((office) => call("revokeRole", [ALL_ROLES[office].roleId, deployer])),
+      .map((role) => call("revokeRole", [ALL_ROLES[role].roleId, deployer])),
   ];
   return call("multicall", [calls]);
 }

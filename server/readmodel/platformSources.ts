@@ -2,7 +2,7 @@ import type { JsonRpcProvider, TransactionRequest } from "ethers";
 import { hexlify, id, Interface, toQuantity } from "ethers";
 import { spend } from "../base/allowance.ts";
 import type { Deployment, PublicDeployment } from "../protocol/deployment.ts";
-import { AUTHORITY_ROLES, OWN_ROLES, type Role } from "../protocol/roles.ts";
+import { AUTHORITY_ROLES, findOffice, OWN_ROLES, type Role } from "../protocol/roles.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { answerOr } from "../protocol/contracts.ts";
 import { TRANSACTION_GAS, TRIAL_GAS } from "../protocol/gasLimit.ts";
@@ -229,8 +229,8 @@ async function rolesOf({ db, head }: View, address: string): Promise<Role[]> {
   const granted = await db.query<{ roleId: bigint; isHeld: boolean }>(GRANTED, [address, head.time]);
   const { rows } = await db.query<Record<(typeof OWN_ROLES)[number], boolean>>(OWNED, [address]);
   return [
-    ...AUTHORITY_ROLES.filter((_role, id) =>
-      granted.rows.some(({ roleId, isHeld }) => isHeld && roleId === BigInt(id)),
+    ...AUTHORITY_ROLES.filter((role) =>
+      granted.rows.some(({ roleId, isHeld }) => isHeld && findOffice(roleId) === role),
     ),
     ...OWN_ROLES.filter((role) => rows[0]?.[role]),
   ];

@@ -1,9 +1,10 @@
 import { messageOf } from "../base/failure.ts";
 import { inTurn } from "../chain/events.ts";
+import { restrictionsOf } from "../deploy/governance.ts";
 import { facilitiesOf } from "../exit/places.ts";
 import { FACILITY_STATES, PAYING_STATES } from "../protocol/deal.ts";
 import type { Deployment } from "../protocol/deployment.ts";
-import { OWNERLESS_CREATIONS } from "../protocol/permits.ts";
+import { isOlderSystem } from "../protocol/released.ts";
 import { PUBLIC_ROLE_ID } from "../protocol/restricted.ts";
 import { KEEPER_OBSTACLES, type KeeperAnswer, type KeeperStatus } from "../schemas/status.ts";
 import type { Finding } from "./findings.ts";
@@ -11,7 +12,6 @@ import { isOfDeployment, type Network } from "./network.ts";
 
 // The keepers that the platform's API asks, and whether they serve every facility.
 
-const CREATIONS = [...OWNERLESS_CREATIONS, "createWithOwnership"] as const;
 const IDLE = "Unless another keeper runs, no rent is invoiced, no payment date is run, and prices go stale";
 const UNWATCHED = "A facility that no keeper serves goes unnoticed";
 
@@ -140,9 +140,9 @@ async function findUnserved(network: Network, served: Deployment, keepers: reado
 async function listUnkept(network: Network, served: Deployment, kept: ReadonlySet<string>): Promise<string[]> {
   const { authority, facilities } = network.contracts;
   const isUnkept = (address: string) => !kept.has(address.toLowerCase());
-  const roleIds = await inTurn(CREATIONS, (name) =>
-    authority.getTargetFunctionRole(facilities, facilities.interface.getFunction(name).selector),
-  );
+  const rules = restrictionsOf("facilities", isOlderSystem(network.deployment.addresses));
+  const creations = rules.filter(({ role }) => role === "ISSUER");
+  const roleIds = await inTurn(creations, ({ selector }) => authority.getTargetFunctionRole(facilities, selector));
   if (!roleIds.includes(PUBLIC_ROLE_ID))
     return (await facilitiesOf(network, {})).map(({ address }) => address).filter(isUnkept);
   const named = [...network.deployment.facilities, ...served.facilities].map(({ address }) => address);

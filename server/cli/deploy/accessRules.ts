@@ -3,7 +3,7 @@ import { Contract } from "ethers";
 import { ROLES, restrictionsOf, type Restriction } from "../../deploy/governance.ts";
 import { governedTargets } from "../../deploy/handover.ts";
 import { facilitiesOf } from "../../exit/places.ts";
-import { OWNERLESS_CREATIONS, PERMITS } from "../../protocol/permits.ts";
+import { PERMITS } from "../../protocol/permits.ts";
 import { ADMIN_ROLE_ID } from "../../protocol/restricted.ts";
 import type { Governance } from "../govern/authority.ts";
 import { roleName } from "../govern/names.ts";
@@ -69,9 +69,8 @@ async function contractChangesOf(
  * A function without a role is the administrator's, which keeps contracts and the guardian from calling it. That is as
  * deployed only for a facility or a token that still waits for its roles.
  */
-function isExpected({ contract, name, role }: Restriction, roleId: bigint): boolean {
+function isExpected({ contract, role }: Restriction, roleId: bigint): boolean {
   if (roleId === ROLES[role].roleId) return true;
-  if (roleId === PERMITS.CLOSED.roleId) return OWNERLESS_CREATIONS.some((one) => one === name);
   if (roleId !== ADMIN_ROLE_ID) return false;
   return contract === "facility" || contract === "classToken";
 }

@@ -2,7 +2,8 @@ import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 
 import { inTurn } from "../../chain/events.ts";
-import { OFFICES, ROLES } from "../../deploy/governance.ts";
+import { ALL_ROLES } from "../../deploy/governance.ts";
+import { listSeatedRoles } from "../../deploy/handover.ts";
 import { holdersOf, proposalId, type Governance, type Holder, type OfficeCall } from "../govern/authority.ts";
 import { inWordsOf } from "../govern/inWords.ts";
 import { timeText } from "../govern/outline.ts";
@@ -20,7 +21,11 @@ export function candidatesOf(governance: Governance, seatsFile: string | undefin
   if (seatsFile !== undefined) {
     const seats = readSeats(seatsFile);
     return (roleId) =>
-      Promise.resolve(OFFICES.filter((one) => ROLES[one].roleId === roleId).flatMap((one) => seats[one] ?? []));
+      Promise.resolve(
+        listSeatedRoles(seats, governance.deployment.addresses).flatMap(({ role, account }) =>
+          ALL_ROLES[role].roleId === roleId ? [account] : [],
+        ),
+      );
   }
   let holders: Holder[] | undefined;
   return async (roleId) => {

@@ -9,11 +9,19 @@ import {
   delayText,
   type AnyOffice,
 } from "../../deploy/governance.ts";
-import { filledSeats, handOverCall, selectOffices, type Seats } from "../../deploy/handover.ts";
+import {
+  filledSeats,
+  handOverCall,
+  listDeployersRoles,
+  listSeatedRoles,
+  selectOffices,
+  type Seats,
+} from "../../deploy/handover.ts";
 import { Failure } from "../../base/failure.ts";
 import { unreadableText } from "../../base/unreadable.ts";
 import { readJsonFile } from "../../base/jsonFile.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
+import { isOlderSystem } from "../../protocol/released.ts";
 import { typedAccount } from "../../wording/typedAddress.ts";
 import { withContext } from "../commandContext.ts";
 import { governanceOf, holdersOf, type Governance } from "../govern/authority.ts";
@@ -39,12 +47,18 @@ export async function handOverOffices(flags: HandOverFlags, command: Command): P
         "Deploy_BadSeats",
         `${flags.seats}: ${own} is the deployer itself, which keeps no role; name another account`,
       );
+    if (seats.AGENT === undefined && !isOlderSystem(deployment.addresses))
+      throw new Failure(
+        "Deploy_BadSeats",
+        `${flags.seats} names no AGENT, and no raise can start without a security agent; add its account to the file`,
+      );
     if (seats.AGENT === undefined)
       process.stderr.write(
         `Warning: ${flags.seats} names no AGENT. Nobody can grant a standstill until the administrator has appointed one with \`rackbond govern grant AGENT ADDRESS\`, which takes ${delayText(ROLES.ADMIN.delaySec)}.\n`,
       );
+    const seated = listSeatedRoles(seats, deployment.addresses);
     const shown = Object.fromEntries(
-      filled.map(({ office, account }) => [office, `${account}, delay: ${delayText(ALL_ROLES[office].delaySec)}`]),
+      seated.map(({ role, account }) => [role, `${account}, delay: ${delayText(ALL_ROLES[role].delaySec)}`]),
     );
     // The hand-over must not be reported as failed because a node does not serve old events.
     const warnOfOthers = () =>
@@ -58,9 +72,9 @@ export async function handOverOffices(flags: HandOverFlags, command: Command): P
         });
     const sender = flags.dryRun === true ? undefined : await open({ isRepeatable: true });
     if (!(await holds(contracts, "ADMIN", signer.address))) {
-      const areSeated = (
-        await Promise.all(filled.map(({ office, account }) => holds(contracts, office, account)))
-      ).every(Boolean);
+      const areSeated = (await Promise.all(seated.map(({ role, account }) => holds(contracts, role, account)))).every(
+        Boolean,
+      );
       if (areSeated) return { handedOver: true, ...shown, otherHolders: await warnOfOthers() };
       throw new Failure(
         "Deploy_NoAdministrator",
@@ -90,9 +104,9 @@ async function warnOfOtherHolders(governance: Governance, seats: Seats, deployer
   const { addresses } = governance.deployment;
   const expected = new Set(
     [
-      ...filledSeats(seats).map(({ office, account }) => `${office} ${account}`),
+      ...listSeatedRoles(seats, addresses).map(({ role, account }) => `${role} ${account}`),
       // The hand-over revokes these, but a dry run still finds them.
-      ...selectOffices(addresses).map((office) => `${office} ${deployer}`),
+      ...listDeployersRoles(addresses).map((role) => `${role} ${deployer}`),
       ...Object.entries(CONTRACT_ROLES).flatMap(([role, names]) => names.map((name) => `${role} ${addresses[name]}`)),
     ].map((holder) => holder.toLowerCase()),
   );
@@ -106,12 +120,12 @@ async function warnOfOtherHolders(governance: Governance, seats: Seats, deployer
   return others;
 }
 
-async function holds({ authority }: Contracts, office: AnyOffice, account: string): Promise<boolean> {
-  const { isMember } = await authority.hasRole(ALL_ROLES[office].roleId, account);
+async function holds({ authority }: Contracts, role: keyof typeof ALL_ROLES, account: string): Promise<boolean> {
+  const { isMember } = await authority.hasRole(ALL_ROLES[role].roleId, account);
   return isMember;
 }
 
-/** The accounts in a file such as {"ADMIN": "0x…", …}. Each office has to be named, except AGENT and those of an older vault. */
+/** The accounts in a file such as {"ADMIN": "0x…", …}. Each office has to be named, except those that an older deployment may lack. */
 export function readSeats(file: string): Seats {
   let json: unknown;
   try {

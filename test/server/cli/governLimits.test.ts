@@ -32,7 +32,7 @@ import { typedCall } from "../../../server/cli/govern/typedCall.ts";
 import { MARKET_CREATION, ROLES } from "../../../server/deploy/governance.ts";
 import { GUARDED_LLTV_WAD, LLTV_WAD } from "../../../server/deploy/parameters.ts";
 import { INTERFACES, releasedInterfaces } from "../../../server/protocol/contracts.ts";
-import { OWNERLESS_CREATIONS } from "../../../server/protocol/permits.ts";
+import { OWNERLESS_CREATIONS } from "../../../server/older/creations.ts";
 import {
   DAY,
   DEPLOYMENT,
