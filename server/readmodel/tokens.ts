@@ -22,6 +22,8 @@ export interface Tokens {
   isOlder(facility: string, block: Pick<BlockRow, "hash">): Promise<boolean>;
   /** Whether a facility runs on contracts of version 0.4.0 or later. */
   hasWorkout(facility: string, block: Pick<BlockRow, "hash">): Promise<boolean>;
+  /** Whether the system's contracts are later than 0.10.0. */
+  hasAgentPowers(block: Pick<BlockRow, "hash">): boolean;
   /** Whether the system's contracts are from 0.9.0 or earlier. */
   isBeforeRevision(block: Pick<BlockRow, "hash">): Promise<boolean>;
 }
@@ -31,7 +33,9 @@ const KEPT = 256;
 const KEPT_MS = 3_600_000;
 
 export function openTokens(
-  contractsAfter: (block: Pick<BlockRow, "hash">) => Pick<Contracts, "classToken" | "facility" | "valuation">,
+  contractsAfter: (
+    block: Pick<BlockRow, "hash">,
+  ) => Pick<Contracts, "classToken" | "facility" | "valuation" | "released">,
   provider: CallProvider,
   keptMs = KEPT_MS,
 ): Tokens {
@@ -41,7 +45,9 @@ export function openTokens(
   const lacking = new Map<string, boolean>();
   let isOlderSystem: boolean | undefined;
   const readCode = async (address: string) => (await provider.send("eth_getCode", [address, "latest"])) as string;
+  let hasAgentPowers: boolean | undefined;
   return {
+    hasAgentPowers: (block) => (hasAgentPowers ??= contractsAfter(block).released === undefined),
     async isBeforeRevision(block) {
       return (isOlderSystem ??= await isBeforeRevision(contractsAfter(block), readCode));
     },

@@ -1,22 +1,16 @@
 import { min } from "../../protocol/bigints.ts";
-import { answerOr, type Contracts } from "../../protocol/contracts.ts";
+import type { Contracts } from "../../protocol/contracts.ts";
 import { DRAW_SEC } from "../../protocol/deal.ts";
-import type { ReleasedHandles } from "../../protocol/released.ts";
+import { hasDealTerms } from "../../protocol/financing/dealTerms.ts";
 
 type Facility = ReturnType<Contracts["facility"]>;
 
 export const FUNDING_SEC = BigInt(DRAW_SEC);
 
-/** Whether a funding lasts 31 days at most. Only an older deployment has facilities without terms, whose funding does not. */
-export async function isFundingShort(facility: Facility): Promise<boolean> {
-  if (!facility.interface.hasFunction("paysSurplus")) return true;
-  return await answerOr((facility as unknown as ReleasedHandles["facility"]).paysSurplus(), false);
-}
-
 /** When the sponsor's time to draw ends. For a facility that still raises, it is counted from `raiseEndAt`. */
 export async function fundingEndAt(facility: Facility, raiseEndAt: bigint): Promise<bigint> {
   const firstPaymentAt = await facility.nextPaymentAt();
-  if (!(await isFundingShort(facility))) return firstPaymentAt;
+  if (!(await hasDealTerms(facility))) return firstPaymentAt;
   return min(firstPaymentAt, ((await facility.periodStartAt()) || raiseEndAt) + FUNDING_SEC);
 }
 

@@ -1,4 +1,3 @@
-import { isFundingShort } from "../../actions/due/fundingEnd.ts";
 import { isDateStuck } from "../../actions/due/nextPayment.ts";
 import { amount, figureText } from "../../actions/figures.ts";
 import { eventSql, type EventName, type NamedEvent } from "../../chain/eventFields.ts";
@@ -7,6 +6,7 @@ import { dateAt } from "../../model/dates.ts";
 import { INTERFACES, type ContractName, type Contracts } from "../../protocol/contracts.ts";
 import { facilityNameOf } from "../../protocol/deal.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
+import { hasDealTerms } from "../../protocol/financing/dealTerms.ts";
 import { printable } from "../../protocol/printable.ts";
 import { ADMIN_ROLE_ID } from "../../protocol/restricted.ts";
 import { findOffice } from "../../protocol/roles.ts";
@@ -177,7 +177,7 @@ async function dealOf(view: View, { tokens, contractsAfter }: Readers, created: 
     agreedClass: asksEvidence ? Number(settings.minEvidenceClass) : 0,
     hasDrawn: books.drawn > 0n,
     /** Whether its funding lasts 31 days at most. */
-    isFundingShort: state === "Funding" && (await isFundingShort(contractsAfter(view.head).facility(address))),
+    isFundingShort: state === "Funding" && (await hasDealTerms(contractsAfter(view.head).facility(address))),
     createdAt: Number(created.createdAt),
     raiseUntilAt: Number(settings.raiseUntilAt),
     periodStartAt: Number(books.periodStartAt),

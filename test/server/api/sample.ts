@@ -94,6 +94,7 @@ export const facility: api.Facility = {
   listedLotIds: [],
   deficiencyAssets: "0",
   hasWorkout: true,
+  hasAgentPowers: true,
   ownership: null,
   borrower: null,
   plantedLeaseIds: ["7"],
