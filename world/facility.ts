@@ -110,11 +110,11 @@ export function facilitySettings(addresses: Addresses, cast: Cast, offering: Off
 
 /** Waits for a facility's creation, and has the administrator give its restricted functions their roles. */
 export async function openFacility(
-  { authority }: Pick<Contracts, "authority">,
+  { authority, released }: Pick<Contracts, "authority" | "released">,
   creation: Promise<ContractTransactionResponse>,
 ): Promise<{ facility: string; classTokens: string[] }> {
   const created = createdIn(await send(creation));
-  await send(authority.multicall(facilityCalls(created.facility, created.classTokens)));
+  await send(authority.multicall(facilityCalls(created.facility, created.classTokens, released !== undefined)));
   return created;
 }
 

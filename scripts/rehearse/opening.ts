@@ -15,7 +15,7 @@ import { readDeal } from "../../simulate/deal.ts";
 import { leaseTermsOf } from "../../server/model/deal/leases.ts";
 import { contractTerms, signTerms } from "../../server/protocol/leaseTerms.ts";
 import { COUNTRY } from "../../world/facility.ts";
-import { admit, fund } from "../../world/seed.ts";
+import { admit, fund, presentCredential } from "../../world/seed.ts";
 import type { Stage } from "./stage.ts";
 
 // From an empty chain to a facility whose one lot is let.
@@ -31,7 +31,7 @@ export interface Opened extends Stage {
 
 /** The rent of a GPU-hour, in dollars. */
 export const RATE = "9";
-const [COST, SENIOR, RESIDUAL] = ["100000", "60000", "40000"];
+const [COST, SENIOR, RESIDUAL] = ["100000", "25000", "75000"];
 
 const dayOf = (at: number) => new Date(at * 1_000).toISOString().slice(0, 10);
 
@@ -74,14 +74,17 @@ export async function openFacility(stage: Stage): Promise<Opened> {
   return opened;
 }
 
-/** A real deal's terms for one host. Its rent is metered, so the invoice depends on every hour. */
+/**
+ * A real deal's terms for one host. Its rent is metered, so the invoice depends on every hour, and the deal is a loan
+ * that the hardware alone covers.
+ */
 function dealOf({ startAt, host }: Stage): Deal {
-  const deal = readDeal("xai-2026").content;
+  const { callPricesBps: _table, ...deal } = readDeal("xai-2026").content;
   const { rent: _rent, purchase: _purchase, ...lease } = deal.leases[0]!;
   return {
     ...deal,
     title: "Rehearsal",
-    ownership: "purchase",
+    ownership: "loan",
     startOn: dayOf(startAt),
     lots: [{ ...deal.lots[0]!, gpuCount: host.boards.length, cost: COST }],
     leases: [{ ...lease, pricing: "Metered", gpuHourRate: RATE, tripleNet: false }],
@@ -111,9 +114,10 @@ async function registerLot({ cast, folder, host, startAt, run }: Stage, as: Open
 async function finance({ cast, provider, network, deployment, facility, as, run }: Opened): Promise<void> {
   const { addresses } = deployment;
   await admit({ cast, provider, addresses, genesisAt: network.nowAt() }, as(cast.admin));
+  await presentCredential({ cast }, as(cast.admin), cast.operator.address, network.nowAt() - DAY_SEC);
   const parts = [
     [cast.investors[0]!, SENIOR],
-    [cast.equity, RESIDUAL],
+    [cast.operator, RESIDUAL],
   ] as const;
   for (const [classIndex, [holder, amount]] of parts.entries()) {
     await fund({ provider, addresses }, holder, facility.address, assetsOf(amount));

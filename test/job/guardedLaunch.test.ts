@@ -47,7 +47,8 @@ describe("the guarded launch of the guide to a first deal", () => {
     expect(await gate.isProvider(STAFF)).to.equal(true);
     for (const [name, address] of Object.entries(addresses))
       expect(await gate.canReceive(address), name).to.equal(false);
-    for (const office of OFFICES)
-      expect((await authority.hasRole(ROLES[office].roleId, DEPLOYER)).isMember, office).to.equal(false);
+    for (const role of [...OFFICES, "ENFORCER"] as const)
+      expect((await authority.hasRole(ROLES[role].roleId, DEPLOYER)).isMember, role).to.equal(false);
+    expect([...(await authority.hasRole(ROLES.ENFORCER.roleId, STAFF))]).to.deep.equal([true, 7n * 86_400n]);
   });
 });

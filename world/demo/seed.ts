@@ -80,7 +80,8 @@ export async function seedDemo(options: SeedOptions): Promise<Place[]> {
   // funding (counterparts.ts). It is a loan to the simulated operator, which takes the first loss.
   const funding = await create({ ...FUNDING, ...dates }, FUNDING_ADVANCE_BPS, [], cast.operator.address);
   await subscribe(funding, cast.lender, 0, FUNDING.seniorAssets);
-  await presentCredential(options, admin, cast.operator.address, genesisAt - DAY_SEC);
+  if (!(await admin.gate.isVerified(cast.operator)))
+    await presentCredential(options, admin, cast.operator.address, genesisAt - DAY_SEC);
   await subscribe(funding, cast.operator, 1, FUNDING.costAssets - FUNDING.seniorAssets);
 
   // A visitor's hardware may be of any model of the catalogue.

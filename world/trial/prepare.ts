@@ -14,7 +14,7 @@ import {
 
 import { openClosing } from "../../server/base/closing.ts";
 import { replaceFileSync } from "../../server/base/disk.ts";
-import { contractsAt, send } from "../../server/protocol/contracts.ts";
+import { contractsAt, send, type Contracts } from "../../server/protocol/contracts.ts";
 import { parseDeployment, type Deployment } from "../../server/protocol/deployment.ts";
 import { gateCredential, signCredential } from "../../server/wording/papers/credential.ts";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
@@ -81,10 +81,14 @@ async function seed({ keys }: Trial, { addresses }: Deployment, provider: JsonRp
     const asOperator = contractsAt(addresses, new Wallet(keys.operator, provider)).registry;
     await send(asOperator.registerSite(hexlify(toUtf8Bytes("US")), encodeBytes32String("US-ERCOT")));
   }
-  const holder = addressOf(keys.investor);
-  if (await gate.isVerified(holder)) return;
-  await send(gate.listProvider(deployer.address, true));
-  const issuedAt = (await provider.getBlock("latest"))!.timestamp;
+  if (!(await gate.isProvider(deployer.address))) await send(gate.listProvider(deployer.address, true));
+  // The operator borrows, so it holds the equity.
+  for (const holder of [keys.investor, keys.operator].map((key) => addressOf(key)))
+    if (!(await gate.isVerified(holder))) await admitHolder(deployer, gate, holder);
+}
+
+async function admitHolder(deployer: Wallet, gate: Contracts["gate"], holder: string): Promise<void> {
+  const issuedAt = (await deployer.provider!.getBlock("latest"))!.timestamp;
   const { credential, signature } = await signCredential(deployer, gate, {
     holder,
     provider: deployer.address,
@@ -96,7 +100,7 @@ async function seed({ keys }: Trial, { addresses }: Deployment, provider: JsonRp
   await send(gate.present(gateCredential(credential), signature));
 }
 
-/** A shipped deal cut down to one host, which begins in four to eight weeks. */
+/** A shipped loan cut down to one host, which begins in four to eight weeks. */
 function smallDeal(): object {
   const file = join(import.meta.dirname, "../../simulate/deals/crusoe-2023.json");
   const shipped = JSON.parse(readFileSync(file, "utf8")) as { lots: [object]; classes: [object] };
@@ -107,11 +111,10 @@ function smallDeal(): object {
     name: "trial",
     title: "Trial",
     about: "One host of eight GPUs, for a trial network.",
-    ownership: "purchase",
     startOn,
     lots: [{ ...shipped.lots[0], name: "one host", gpuCount: 8, cost: "240000", evidenceClass: 1 }],
-    classes: [{ ...shipped.classes[0], target: "150000" }],
-    residual: { target: "100000" },
+    classes: [{ ...shipped.classes[0], target: "130000" }],
+    residual: { target: "120000" },
     reserve: { target: "10000", initial: "10000" },
     fees: [],
   };
