@@ -1,4 +1,4 @@
-import { KNOWN_ISSUES, USES, type KnownIssue } from "../../server/protocol/financing/knownIssues.ts";
+import { KNOWN_ISSUES, SEVERITIES, USES, type KnownIssue } from "../../server/protocol/financing/knownIssues.ts";
 import { ISSUE_DETAILS, type TestName } from "./knownIssueDetails.ts";
 
 // Writes the issues of docs/rules/known-issues.md, and names their tests.
@@ -23,9 +23,9 @@ function describeIssue({ number, title, exposed }: KnownIssue): string {
 
 /** The sections of the page, one for each severity. */
 export function describeKnownIssues(): string {
-  return Object.entries({ High: "high", Medium: "medium" })
-    .flatMap(([heading, severity]) => [
-      `## ${heading}\n`,
+  return Object.entries(SEVERITIES)
+    .flatMap(([severity, heading]) => [
+      `## ${heading.en}\n`,
       ...KNOWN_ISSUES.filter((issue) => issue.severity === severity).map(describeIssue),
     ])
     .join("\n");

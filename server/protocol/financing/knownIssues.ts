@@ -1,35 +1,47 @@
 // The high and medium defects of the contracts, and the deals that each can hurt. `deal --check`, the facility's page
-// and docs/rules/known-issues.md all come from this table. A number is never used again: 12, 13 and 34
-// belong to the vault of older deployments.
+// and docs/rules/known-issues.md all come from this table. A number is never used again: 7, 12, 13 and 34 belong to
+// older deployments.
 
-/** The terms of a deal that decide its exposure, as they are at its closing. */
+/** The terms of a deal that decide its exposure. */
 export interface SetUp {
-  /** Undefined if the deal declares no owner. It may then be a loan or a purchase in effect, and counts as both. */
-  readonly ownership: "loan" | "purchase" | undefined;
+  readonly ownership: "loan" | "purchase";
+  readonly listsLots: boolean;
   readonly isCallable: boolean;
   /** More than one lot can be pledged. */
   readonly isPool: boolean;
+  /** The debt can exceed what the hardware and the rated lessees' listed rent bring (server/model/loanGap.ts). */
+  readonly hasGap: boolean;
   /** A lot has no listed lease. Only a take-or-pay lease can be listed, so any lot with hourly rent is one. */
   readonly hasUnlistedLease: boolean;
   /** A listed lease has service credits or an efficiency clause. */
   readonly hasCredits: boolean;
 }
 
-const isPurchase = ({ ownership }: SetUp) => ownership !== "loan";
+const isLoan = ({ ownership }: SetUp) => ownership === "loan";
 
 /** Kinds of deals. A deal may be left out of a high issue only where a test shows that the move fails on it. */
 export const DEAL_KINDS = {
   "all deals": () => true,
-  loans: ({ ownership }) => ownership !== "purchase",
-  purchases: isPurchase,
-  pools: ({ isPool }) => isPool,
-  "purchases and pools": (setUp) => isPurchase(setUp) || setUp.isPool,
-  "callable purchases": (setUp) => isPurchase(setUp) && setUp.isCallable,
-  "purchases with an unlisted lease": (setUp) => isPurchase(setUp) && setUp.hasUnlistedLease,
+  loans: isLoan,
+  purchases: (setUp) => !isLoan(setUp),
+  "purchases and pools": (setUp) => !isLoan(setUp) || setUp.isPool,
+  "callable purchases": (setUp) => !isLoan(setUp) && setUp.isCallable,
   "unlisted leases": ({ hasUnlistedLease }) => hasUnlistedLease,
-  "leases with credits, and unlisted ones": ({ hasCredits, hasUnlistedLease }) => hasCredits || hasUnlistedLease,
-  "deals without a declared owner": ({ ownership }) => ownership === undefined,
+  "loans that list no lots": (setUp) => isLoan(setUp) && !setUp.listsLots,
+  "loans with a gap": (setUp) => isLoan(setUp) && setUp.hasGap,
+  "loans with a gap, and with credits or an unlisted lease": (setUp) =>
+    isLoan(setUp) && setUp.hasGap && (setUp.hasCredits || setUp.hasUnlistedLease),
 } satisfies Record<string, (setUp: SetUp) => boolean>;
+
+/** The issues that only a loan with a gap has. */
+export const GAP_ISSUES: readonly number[] = [5, 6];
+
+/** An issue that is "assumed" away is high as soon as an office neglects its duty, or the token refuses a transfer of zero. */
+export const SEVERITIES = {
+  high: { en: "High", ja: "重要度：高" },
+  assumed: { en: "Only if an office or an assumption fails", ja: "担当者の義務や前提が守られない場合に限る" },
+  medium: { en: "Medium", ja: "重要度：中" },
+};
 
 /** What can be added to any deal after its closing. */
 export const USES = {
@@ -42,7 +54,7 @@ export type Use = keyof typeof USES;
 
 export interface KnownIssue {
   readonly number: number;
-  readonly severity: "high" | "medium";
+  readonly severity: keyof typeof SEVERITIES;
   /** The deals that it can hurt, or the uses without which it hurts none. */
   readonly exposed: keyof typeof DEAL_KINDS | readonly Use[];
   readonly title: Readonly<Record<"en" | "ja", string>>;
@@ -56,27 +68,21 @@ const makeIssue =
     exposed,
     title: { en, ja },
   });
-const [high, medium] = [makeIssue("high"), makeIssue("medium")];
+const [high, assumed, medium] = [makeIssue("high"), makeIssue("assumed"), makeIssue("medium")];
 
 export const KNOWN_ISSUES: readonly KnownIssue[] = [
-  high(1, "purchases and pools", "A feigned casualty frees a lot", "滅失を装ってロットを解放できます"),
+  assumed(1, "purchases and pools", "A feigned casualty frees a lot", "滅失を装ってロットを解放できます"),
+  medium(2, "purchases", "A staged breach brings the sale forward", "意図的な違反で売却を早められます"),
+  assumed(3, "all deals", "A lone bidder sets the price", "入札者が一人だと価格を決められます"),
+  assumed(4, "all deals", "An idle lot is not sold", "遊休ロットが売却されません"),
+  high(5, "loans with a gap", "Gifts put off enforcement", "資金の贈与で担保権の実行を遅らせられます"),
   high(
-    2,
-    "purchases with an unlisted lease",
-    "A staged breach brings the sale forward",
-    "意図的な違反で売却を早められます",
+    6,
+    "loans with a gap, and with credits or an unlisted lease",
+    "Faked downtime lowers the rent",
+    "停止を装って賃料を減らせます",
   ),
-  high(3, "all deals", "A lone bidder sets the price", "入札者が一人だと価格を決められます"),
-  high(4, "pools", "A pool cannot sell an idle lot", "複数ロットの案件は遊休ロットを売却できません"),
-  high(5, "all deals", "Gifts put off enforcement", "資金の贈与で担保権の実行を遅らせられます"),
-  high(6, "leases with credits, and unlisted ones", "Faked downtime lowers the rent", "停止を装って賃料を減らせます"),
-  high(
-    7,
-    "unlisted leases",
-    "A long halt enforces a prepaid hourly deal",
-    "報告の停止が続くと前払済みの従量制案件でも担保権が実行されます",
-  ),
-  high(
+  assumed(
     8,
     "unlisted leases",
     "An unresolved halt holds hourly escrows",
@@ -86,14 +92,14 @@ export const KNOWN_ISSUES: readonly KnownIssue[] = [
   high(10, ["lending"], "An operator can lower the shares' price", "GPU事業者は持分の価格を下げられます"),
   high(11, ["lending"], "Burnt GPUs keep their value for days", "焼失したGPUの評価額が何日も残ります"),
   high(14, ["insurance"], "An operator can take an insurer's cover", "GPU事業者は保険金を横取りできます"),
-  high(15, "callable purchases", "A call takes the equity's profit", "期限前償還で劣後持分の利益が奪われます"),
+  assumed(15, "callable purchases", "A call takes the equity's profit", "期限前償還で劣後持分の利益が奪われます"),
   high(
     16,
-    "deals without a declared owner",
+    "loans that list no lots",
     "The operator keeps hardware for nothing",
     "GPU事業者がハードウェアを無償で手に入れます",
   ),
-  high(
+  assumed(
     17,
     "all deals",
     "A blocklisted lease contract stops payments and enforcement",
@@ -115,6 +121,24 @@ export const KNOWN_ISSUES: readonly KnownIssue[] = [
   medium(31, ["lending"], "Loans at 77 % outrun their price", "77%の借入では価格の反映が間に合いません"),
   medium(32, ["lending"], "A sound tranche can dip below par", "健全なトランシェが額面を下回ることがあります"),
   medium(33, ["hours"], "No contract sees a buyer's login", "コントラクトは買い手がログインできるかを確認できません"),
+  assumed(
+    35,
+    "purchases",
+    "The agent sells a lot that was let again",
+    "担保エージェントは再リース中のロットを売却できます",
+  ),
+  medium(
+    36,
+    "all deals",
+    "A late hold or a wrong offer is final",
+    "遅れた価格の据え置きや誤った売出しは取り消せません",
+  ),
+  medium(
+    37,
+    "all deals",
+    "Blocklisted leases get a willing payer enforced",
+    "リースのコントラクトがブロックリストに載ると支払う意思があっても担保権が実行されます",
+  ),
 ];
 
 /** The numbers of the issues that can hurt a deal without any further use of it. */

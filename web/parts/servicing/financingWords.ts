@@ -98,7 +98,7 @@ export const financingWords = withLabels({
     sold: (amount: string) => `The lot is sold for ${amount}.`,
     auctionStep: "The investors sell the lot",
     auctionHint:
-      "The lot is auctioned once its listed lease is over and the senior tranches are repaid, and you may bid. It is released to you if the raise fails.",
+      "The lot is auctioned after its listed lease, or in enforcement, and you may bid. It is released to you if the raise fails.",
     // sponsor
     sponsorTitle: "Facilities that you sponsor",
     sponsorLead: "End the raise, draw on the lots that are offered, and close the availability period.",
@@ -214,7 +214,7 @@ export const financingWords = withLabels({
     sold: (amount: string) => `このロットは${amount}で売却済みです。`,
     auctionStep: "投資家がロットを売却する",
     auctionHint:
-      "ロットは対象リースが終了し、シニアトランシェが完済された後にオークションにかけられ、ご自身も入札できます。募集が不成立の場合は返還されます。",
+      "ロットは対象リースの終了後、または担保権の実行時にオークションにかけられ、ご自身も入札できます。募集が不成立の場合は返還されます。",
     sponsorTitle: "スポンサーを務める案件",
     sponsorLead: "募集を終了し、申し出のあったロットで引き出し、引出期間を終了します。",
     escrowOf: (left: string, drawn: string) => `残り${left}、引き出し済み${drawn}`,

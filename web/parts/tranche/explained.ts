@@ -160,7 +160,7 @@ export function risksOf({ facility, value, language }: Facts, usageLeaseCount = 
     ...(relatedPartyBps === 0 ? [] : [words.relatedRisk(percent(relatedPartyBps))]),
     ...(evidenceClass === null ? [] : [words.evidenceRisk(evidence[`c${evidenceClass}` as keyof typeof evidence])]),
     ...(facility.classes.some(({ floating }) => floating !== undefined) ? [words.rateRisk] : []),
-    ...(facility.ownership === "purchase" ? [words.bidderRisk] : []),
+    ...(facility.hasAgentPowers ? [words.agentRisk] : facility.ownership === "purchase" ? [words.bidderRisk] : []),
     ...(facility.hasWorkout ? [words.standstillRisk] : []),
     words.saleRisk,
     words.codeRisk,

@@ -51,6 +51,8 @@ export const minuteWords = withLabels({
       "The coupon floats. A lower index lowers your interest; a higher one raises the payments, but not the rent that pays them.",
     bidderRisk:
       "Nobody else bids for the GPUs. Their price then falls from auction to auction, and the operator can buy them cheaply.",
+    agentRisk:
+      "The security agent is absent or dishonest when the GPUs must be sold. They are then sold late, or cheaply to a lone bidder.",
     standstillRisk: "The security agent can delay enforcement by up to 180 days in all, while the GPUs lose value.",
     saleRisk: "You may not find a buyer. Before the last payment date, you get out only by selling to another holder.",
     codeRisk: "The contracts, the oracles or the settlement token can fail. No deposit insurance covers this.",
@@ -103,6 +105,8 @@ export const minuteWords = withLabels({
       `GPU事業者の履行保証金が不足しているロットが${count}件あります。GPUが二重に登録されても、ほとんど補償されません。`,
     rateRisk: "金利が変動する。指標が下がると利息が減り、上がると支払額は増えますが、その原資の賃料は増えません。",
     bidderRisk: "GPUに他の入札者が現れない。価格はオークションのたびに下がり、GPU事業者が安く購入できます。",
+    agentRisk:
+      "GPUの売却が必要なときに、担保エージェントが対応しない、または不正を行う。売却が遅れたり、唯一の入札者に安く売却されたりします。",
     standstillRisk: "担保エージェントは担保権実行を通算180日まで遅らせることができ、その間もGPUの価値は下がります。",
     saleRisk: "買い手が見つからない。最終分配日より前に換金するには、他の保有者に売却するしかありません。",
     codeRisk: "コントラクト、オラクル、決済トークンに障害が起きる。預金保険の対象ではありません。",

@@ -1,5 +1,6 @@
 import { List, Stack, Text } from "@mantine/core";
-import { KNOWN_ISSUES, listUses } from "../../../../server/protocol/financing/knownIssues.ts";
+import { OLDER_ISSUES } from "../../../../server/older/knownIssues.ts";
+import { KNOWN_ISSUES, SEVERITIES, listUses } from "../../../../server/protocol/financing/knownIssues.ts";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import { Fold } from "../../../components/Fold.tsx";
 import { inBoth, useLanguage, useWords } from "../../../language.tsx";
@@ -11,8 +12,7 @@ const issueWords = inBoth({
     older:
       "This facility runs on contracts of version 0.9.0 or earlier, which also have errors that lose money and were fixed later. For example, an operator can put off enforcement while telemetry is halted, or have sound loans liquidated. The manual's page “Upgrading” lists them.",
     more: " and more",
-    high: "High",
-    medium: "Medium",
+    none: "None",
     further: (use: string, numbers: string) => `With ${use}, also ${numbers}.`,
   },
   ja: {
@@ -21,8 +21,7 @@ const issueWords = inBoth({
     older:
       "この案件はバージョン0.9.0以前のコントラクトで動作しており、後の版で修正された、損失につながる不具合も残っています。たとえば、GPU事業者は報告の停止中に担保権の実行を遅らせたり、健全な借入を清算させたりできます。一覧はマニュアルの「Upgrading」にあります。",
     more: "ほか",
-    high: "重要度：高",
-    medium: "重要度：中",
+    none: "なし",
     further: (use, numbers) => `${use}を利用する場合は、さらに：${numbers}`,
   },
 });
@@ -31,8 +30,13 @@ const issueWords = inBoth({
 export function KnownIssues({ facility }: { facility: Facility }) {
   const words = useWords(issueWords);
   const { language } = useLanguage();
-  const issues = KNOWN_ISSUES.filter(({ number }) => facility.knownIssues.includes(number));
-  const { high = [], medium = [] } = Object.groupBy(issues, ({ severity }) => severity);
+  const all = facility.hasAgentPowers ? KNOWN_ISSUES : OLDER_ISSUES;
+  const groups = Object.entries(SEVERITIES)
+    .filter(([name]) => all.some(({ severity }) => severity === name))
+    .map(([name, heading]) => ({
+      heading: heading[language],
+      group: all.filter(({ number, severity }) => severity === name && facility.knownIssues.includes(number)),
+    }));
   return (
     <Fold
       id="known-issues"
@@ -47,12 +51,10 @@ export function KnownIssues({ facility }: { facility: Facility }) {
             {words.older}
           </Text>
         )}
-        {[
-          { heading: words.high, group: high },
-          { heading: words.medium, group: medium },
-        ].map(({ heading, group }) => (
+        {groups.map(({ heading, group }) => (
           <div key={heading}>
             <h3>{heading}</h3>
+            {group.length === 0 && <Text size="sm">{words.none}</Text>}
             <List type="ordered" size="sm" spacing={4} mt="xs" withPadding>
               {group.map(({ number, title }) => (
                 <List.Item key={number} value={number}>
