@@ -126,7 +126,10 @@ export async function callerOf(exit: Exit): Promise<Caller> {
     return refusal.code;
   };
   const { contracts, amount } = exit;
-  const alert = (wait: Wait) => exit.note(`Cannot declare the ${waitText(wait)}`);
+  const alert = (wait: Wait) => {
+    const isOfAuction = wait.cause.kind === "AuctionEnding" || wait.cause.kind === "OfferScheduled";
+    exit.note(`${isOfAuction ? "The" : "Cannot declare the"} ${waitText(wait)}`);
+  };
   return { contracts, amount, alert, nowAt: await timeOf(exit), dustAssets: () => Promise.resolve(1n), attempt: offer };
 }
 

@@ -43,7 +43,7 @@ export async function catchUp(exit: Exit, address: string): Promise<void> {
   }
 }
 
-/** Invoices the leases that go on paying a loan or a purchase after their lots were released as lost. */
+/** Invoices the leases that go on paying a loan or a purchase after their lots were lost, or were sold with invoices behind. */
 async function invoiceLostLots(exit: Exit, address: string): Promise<void> {
   const { leases } = exit.contracts;
   const facility = exit.contracts.facility(address);

@@ -6,6 +6,7 @@ import { Failure } from "../base/failure.ts";
 import { answerOr, answerOrRefusal } from "../protocol/contracts.ts";
 import { PAYING_STATES } from "../protocol/deal.ts";
 import { Refusal } from "../protocol/refusal.ts";
+import { openOffers } from "./agentOffers.ts";
 import { hasStake, postedTokens } from "./classes.ts";
 import { invoice } from "./leases.ts";
 import { facilitiesOf, leasesOf, stateOf, type Choice } from "./places.ts";
@@ -62,7 +63,8 @@ async function windUpFacility(exit: Exit, address: string): Promise<void> {
     await offerDefault(exit, caller, leaseId, address);
     await keepLease(caller, leaseId, ({ name }) => name === "purchase");
   }
-  const watched = { ...(await watchedOf(exit, address)), leaseIdsOf, offersLetLots: true };
+  const findOfferAt = openOffers(exit, address);
+  const watched = { ...(await watchedOf(exit, address)), leaseIdsOf, findOfferAt, offersLetLots: true };
   await keepFacility(caller, watched, ({ kind }) => kind === "windUp");
   const lotIds = await lotsOf(exit, address);
   for (const lotId of lotIds) {

@@ -21,6 +21,7 @@ import {
   type LotWait,
   type Turn,
 } from "./action.ts";
+import { openCallReports } from "./agentCalls.ts";
 import { bondsKeeper } from "./bonds.ts";
 import { callerOf } from "./caller.ts";
 import { marketKeeper } from "./capital.ts";
@@ -117,7 +118,9 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
     return older.get(address)!;
   };
   const parts = { recorder, dustAssets, pledgedTo };
-  const openWarden = () => facilityWarden(contracts, { ...parts, prepare: (address, turn) => catchUp(address, turn) });
+  const reportCalls = openCallReports(contracts, follower);
+  const openWarden = () =>
+    facilityWarden(contracts, { ...parts, reportCalls, prepare: (address, turn) => catchUp(address, turn) });
   let review = openWarden();
   /** The calls that have waited for the search. As soon as that has ended, the facilities are reviewed again. */
   const held = new Map<string, KeeperAction>();

@@ -1,10 +1,12 @@
 import { keepFacility } from "../actions/due/duties.ts";
 import { awaitsFirstReport } from "../actions/due/firstReport.ts";
+import { findOfferAt } from "../actions/due/pendingCalls.ts";
 import { absenceCause } from "../chain/paymentWait.ts";
 import type { Contracts } from "../protocol/contracts.ts";
 import { unpackMeter } from "../protocol/telemetry/meter.ts";
 import { BPS, DAY_SEC, EPOCH_SEC, HOUR_SEC } from "../protocol/units.ts";
 import type { Turn } from "./action.ts";
+import type { ReportCalls } from "./agentCalls.ts";
 import { callerOf, type CallerParts } from "./caller.ts";
 
 // Sends the permissionless calls for a facility's raise, covenants, defaults, sales and close.
@@ -15,6 +17,7 @@ const COVERAGE_DAY_COUNT = 7;
 /** What the warden shares with the rest of the keeper. */
 export interface WardenParts extends CallerParts {
   readonly pledgedTo: (facility: string) => Promise<bigint[]>;
+  readonly reportCalls?: ReportCalls;
   /** Runs before each review. */
   readonly prepare?: (facility: string, turn: Turn) => Promise<void>;
 }
@@ -59,8 +62,10 @@ export function facilityWarden(contracts: Contracts, parts: WardenParts) {
     await turn.isolate(`covenants of ${address}`, () =>
       keepFacility(caller, watched, ({ kind }) => kind === "raise" || kind === "covenant"),
     );
+    const calls = (await parts.reportCalls?.(address, turn)) ?? [];
+    const selling = { ...watched, findOfferAt: (lotId: bigint) => Promise.resolve(findOfferAt(calls, lotId)) };
     // A release is left to the sponsor, who gains it.
-    await keepFacility(caller, watched, ({ name, kind }) => kind === "windUp" && name !== "release");
+    await keepFacility(caller, selling, ({ name, kind }) => kind === "windUp" && name !== "release");
   };
 }
 

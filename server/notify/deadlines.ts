@@ -47,12 +47,24 @@ export const SUBJECT_OF: Readonly<Record<Deadline["kind"], Subject>> = {
   LotRelease: "LotRelease",
   PauseBorrowing: "PauseBorrowing",
   OracleBondShort: "OracleBondShort",
+  ListedLeaseEnd: "ListedLeaseEnd",
+  Acceleration: "Acceleration",
+  AuctionEnding: "AuctionEnding",
+  Casualty: "Casualty",
+  CallScheduled: "CallScheduled",
+  CallToCancel: "CallToCancel",
 };
 
 /** Those who need not act hear of these only once they are a warning. */
 const ROUTINE: readonly Subject[] = ["InvoiceDue", "RatingExpiring", "CurveExpiring", "FixingDue", "OracleSetExpiring"];
 /** These change what shares are worth, so whoever watches a facility hears of them as early as the office. */
 const OF_VALUE: readonly Subject[] = ["RatingExpiring", "CurveExpiring"];
+
+/**
+ * The others hear of a coming default through its invoice, of an auction by `LotForSale`, and of a dark lot by its cure
+ * period. News of a coming pause would invite them to borrow first.
+ */
+const ONLY_FOR_ACTOR: readonly Deadline["kind"][] = ["LeaseDefault", "AuctionEnding", "Casualty", "PauseBorrowing"];
 
 export function deadlineNotices(
   given: Deadline,
@@ -72,8 +84,7 @@ export function deadlineNotices(
     role === "anyone" || accounts.some((one) => one === account) || roles.some((one) => isOfRole(deadline, one));
   const isOfHolding = OF_VALUE.some((one) => one === subject) && deadline.facilities.some((one) => held.includes(one));
   const isRoutine = severity === "notice" && ROUTINE.some((one) => one === subject) && !isOfHolding;
-  // The others hear of a coming default through its invoice. News of a coming pause would invite them to borrow first.
-  if (!mustAct && (kind === "LeaseDefault" || kind === "PauseBorrowing" || isRoutine)) return [];
+  if (!mustAct && (ONLY_FOR_ACTOR.includes(kind) || isRoutine)) return [];
   const hasCommand = mustAct && command !== null;
   const sentences = [
     isOverdue && "Overdue.",

@@ -72,4 +72,10 @@ export const WHO_ACTS: Readonly<Record<Deadline["kind"], string>> = {
   LotRelease: "operator",
   PauseBorrowing: "[guardian](../guide/running/notices.md#for-the-guardian)",
   OracleBondShort: "administrator",
+  ListedLeaseEnd: "[security agent](../guide/running/notices.md#for-the-security-agent)",
+  Acceleration: "security agent",
+  AuctionEnding: "security agent",
+  Casualty: "security agent",
+  CallScheduled: "[administrator](../guide/running/notices.md#scheduled-calls); the facility's holders are told",
+  CallToCancel: "administrator; the facility's holders are told",
 };

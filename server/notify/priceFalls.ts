@@ -112,7 +112,7 @@ export async function priceOutlookOf(
 
 /** The open proposals that lower an input of this facility's value. */
 async function markdownsOf(api: Api, chain: Chain, payee: string, lots: readonly LotDetail[]): Promise<ComingFall[]> {
-  const { items } = await api.request<{ items: Operation[] }>("GET", "v1/access/operations?limit=200");
+  const { items } = await api.request<{ items: Operation[] }>("GET", "v1/access/operations?limit=200&isOfAgent=false");
   const falls: ComingFall[] = [];
   for (const { eventId, state, target, callData, signature, readyAt } of items) {
     if (state !== "Waiting" && state !== "Ready") continue;

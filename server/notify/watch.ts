@@ -26,6 +26,7 @@ import type { Notice } from "./notice.ts";
 import { archiveNotices } from "./oracles.ts";
 import type { Findings } from "./outbox.ts";
 import { subscriberNotices } from "./raises.ts";
+import { listHeldCallNotices } from "./scheduledCalls.ts";
 import { SIGNED_OUT, signedInApi } from "./session.ts";
 import type { Watched } from "./settings.ts";
 import {
@@ -47,6 +48,12 @@ const AGENT_LIMITS = { timeoutMs: 5_000, limitBytes: 4096, isPrivateAllowed: tru
 const AGENTS_AT_ONCE = 32;
 /** After an outage of the keeper, several months are invoiced at once. */
 const NEW_INVOICE_COUNT = 6;
+
+/** An oracle's API has no list of deadlines. */
+function unlessUnknown(error: unknown): undefined {
+  if (codeOf(error) !== "Route_Unknown") throw error;
+  return undefined;
+}
 
 /**
  * `patienceCount`: for how many checks in a row a source may fail, or an agent be unhealthy, before that is reported.
@@ -113,10 +120,7 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
     const signedIn = await signedInApi(watched);
     const lists = await inTurn(filters, (filter) =>
       (signedIn ?? api).list<Deadline>("v1/deadlines", "after", { ...filter, isNear: "true" }),
-    ).catch((error: unknown) => {
-      if (codeOf(error) !== "Route_Unknown") throw error;
-      return undefined;
-    });
+    ).catch(unlessUnknown);
     if (lists === undefined) {
       const text =
         "This server has no list of deadlines, so invoices, ratings and curves are not watched. It is an oracle; give the address of the portal.";
@@ -181,6 +185,8 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
     }
     for (const lease of new Map(leases.map((one) => [one.leaseId, one])).values())
       notices.push(...leaseNotices(lease, BigInt(summary.chainTimeAt)));
+    if (account !== undefined)
+      notices.push(...((await listHeldCallNotices(api, { ...watched, account }, all).catch(unlessUnknown)) ?? []));
     notices.push(...(await ofDeadlines(all.map(({ address }) => address).filter((address) => named.has(address)))));
     if (account !== undefined && rpc === undefined) notices.push(...(await unwatchedLoanNotices(api)));
     // A deadline replaces the notice with its id.

@@ -27,7 +27,7 @@ const RUNNER = "0x00000000000000000000000000000000000f0ca5";
 export const PERMITTING_CODE = "0x600160005260406000f3";
 
 interface Run {
-  readonly block: string;
+  readonly block: string | { readonly blockHash: string };
   /** No call may change anything. Otherwise each sees what those before it changed. */
   readonly isStatic: boolean;
   /** Other code to put in place, by address. */
@@ -38,11 +38,16 @@ interface Run {
  * What each call returns, or null if it reverts. `ethCall` sends the parameters to a node. The whole result is undefined
  * if the node refuses or ignores state overrides.
  */
-export async function runCalls(
+export async function runCalls(...asked: Parameters<typeof runForOutcomes>): Promise<(string | null)[] | undefined> {
+  return (await runForOutcomes(...asked))?.map(({ isSuccess, data }) => (isSuccess ? data : null));
+}
+
+/** Like `runCalls`, with the data of reverts too. */
+export async function runForOutcomes(
   ethCall: (params: unknown[]) => Promise<unknown>,
   calls: readonly { readonly to: string; readonly data: string }[],
   { block, isStatic, overrides }: Run,
-): Promise<(string | null)[] | undefined> {
+): Promise<{ readonly isSuccess: boolean; readonly data: string }[] | undefined> {
   const data = concat(
     calls.flatMap((call) => [zeroPadValue(call.to, 32), toBeHex(dataLength(call.data), 32), call.data]),
   );
@@ -55,6 +60,6 @@ export async function runCalls(
     const isSuccess = BigInt(dataSlice(bytes, end, end + 32)) === 1n;
     const start = end + 64;
     end = start + Number(dataSlice(bytes, end + 32, start));
-    return isSuccess ? dataSlice(bytes, start, end) : null;
+    return { isSuccess, data: dataSlice(bytes, start, end) };
   });
 }

@@ -1,6 +1,6 @@
-import { id, isError } from "ethers";
+import { id, makeError } from "ethers";
 
-import { PERMITTING_CODE } from "./callRunner.ts";
+import { PERMITTING_CODE, runForOutcomes } from "./callRunner.ts";
 import { explainRevert, INTERFACES, type Contracts } from "./contracts.ts";
 import type { EthCall } from "./gatheredViews.ts";
 import type { Refusal } from "./refusal.ts";
@@ -21,6 +21,10 @@ export type AgentCall =
 export const MAX_LEAD_SEC = 8 * DAY_SEC;
 /** A scheduled call can be executed for one week after it is ready (OpenZeppelin's AccessManager). */
 export const OPEN_SEC = 7 * DAY_SEC;
+/** The agent is warned so long before an auction's end, which leaves it three days to schedule a hold. */
+export const AUCTION_WARNING_SEC = 10 * DAY_SEC;
+/** In the order of `DELAYED_FUNCTIONS`. */
+export const AGENT_SELECTORS = DELAYED_FUNCTIONS.map((name) => INTERFACES.facility.getFunction(name).selector);
 /** The selector and two arguments, as text. A facility ignores what follows them. */
 export const READ_DATA_LENGTH = 2 + 8 + 2 * 64;
 
@@ -38,7 +42,7 @@ export interface TriedChain {
   /** It must pass state overrides on: `(params) => provider.send("eth_call", params)`. */
   readonly ethCall: EthCall;
   /** The block parameter of that call; by default the latest block. */
-  readonly block?: unknown;
+  readonly block?: string | { readonly blockHash: string };
 }
 
 export interface ProposedCall {
@@ -54,8 +58,7 @@ const PAYING_CODE = `0x63${PAYING.slice(2)}6000526004601cfd`;
 
 /** The agent's delayed function that call data names, whatever follows the selector. */
 export function findAgentFunction(data: string): AgentFunction | undefined {
-  const selector = data.slice(0, 10).toLowerCase();
-  return DELAYED_FUNCTIONS.find((name) => INTERFACES.facility.getFunction(name).selector === selector);
+  return DELAYED_FUNCTIONS[AGENT_SELECTORS.indexOf(data.slice(0, 10).toLowerCase())];
 }
 
 /** The call as a facility reads it. Undefined if it is none of the agent's, or if its arguments do not decode. */
@@ -72,6 +75,11 @@ export function decodeAgentCall(data: string): AgentCall | undefined {
 /** Whether the administrator should cancel a call. One that could not be tried is not taken for sound. */
 export function mustCancel({ kind }: Pick<Verdict, "kind">): boolean {
   return kind !== "Passes" && kind !== "Standstill";
+}
+
+/** Whether a call may be executed within days, as far as is known. */
+export function mayTakeEffect(kind: Verdict["kind"]): boolean {
+  return kind === "Unknown" || !mustCancel({ kind });
 }
 
 export interface ScheduledCall extends ProposedCall {
@@ -101,8 +109,9 @@ export function countUsualCalls(lotCount: number): number {
 }
 
 /**
- * Judges all pending calls of one facility, and sorts them by `VERDICTS` and time. A stock must not exhaust a shared
- * service, so only the usual number of different calls is tried, the earliest first. The others are `Unknown`.
+ * Judges all pending calls of one facility, and sorts them by `VERDICTS` and time, with mere repetitions last. A stock
+ * must not exhaust a shared service, so only the usual number of different calls is tried, the earliest first. The
+ * others are `Unknown`.
  */
 export async function judgeScheduledCalls<Call extends ScheduledCall>(
   chain: TriedChain,
@@ -118,15 +127,26 @@ export async function judgeScheduledCalls<Call extends ScheduledCall>(
       return roles.get(key)!;
     },
     tryAgentCall(_: TriedChain, call: ProposedCall) {
-      const key = `${call.proposer} ${Object.values(decodeAgentCall(call.data)!).join()}`;
+      const key = readMeaning(call);
       if (!trials.has(key) && trials.size < countUsualCalls(lotCount)) trials.set(key, tryAgentCall(chain, call));
       return trials.get(key) ?? Promise.resolve<Verdict>({ kind: "Unknown" });
     },
   };
-  const judged: (Call & { verdict: Verdict })[] = [];
-  for (const call of calls.toSorted((a, b) => Number(a.readyAt) - Number(b.readyAt)))
-    judged.push({ ...call, verdict: await judgeScheduledCall(chain, call, nowAt, asking) });
-  return judged.sort((a, b) => VERDICTS.indexOf(a.verdict.kind) - VERDICTS.indexOf(b.verdict.kind));
+  const ranked: { rank: number; call: Call & { verdict: Verdict } }[] = [];
+  const seen = new Set<string>();
+  for (const call of calls.toSorted((a, b) => Number(a.readyAt) - Number(b.readyAt))) {
+    const verdict = await judgeScheduledCall(chain, call, nowAt, asking);
+    const key = `${verdict.kind} ${readMeaning(call)}`;
+    const rank = VERDICTS.indexOf(verdict.kind) + (seen.has(key) ? VERDICTS.length : 0);
+    seen.add(key);
+    ranked.push({ rank, call: { ...call, verdict } });
+  }
+  return ranked.sort((a, b) => a.rank - b.rank).map(({ call }) => call);
+}
+
+/** The same text for calls that differ only in bytes that the facility ignores. */
+function readMeaning({ data }: ProposedCall): string {
+  return Object.values(decodeAgentCall(data) ?? {}).join();
 }
 
 async function holdsRole({ contracts }: TriedChain, { proposer, to, data }: ProposedCall): Promise<boolean> {
@@ -135,26 +155,27 @@ async function holdsRole({ contracts }: TriedChain, { proposer, to, data }: Prop
 }
 
 /**
- * What the facility would say to a call today, if its caller had the role and no delay. A casualty's payment is the
- * last step and is left out, because the agent may get the money later. A standstill hides an offer's wrong floor.
+ * What the facility would say to a call today, if its caller had the role and no delay. A standstill is ended first, so
+ * that it hides no other refusal. A casualty's payment is the last step and is left out: the money may come later.
  */
 export async function tryAgentCall(
   { contracts, ethCall, block = "latest" }: TriedChain,
-  { proposer, to, data }: ProposedCall,
+  { to, data }: ProposedCall,
 ): Promise<Verdict> {
   const isPaid = findAgentFunction(data) === "releaseLost";
   const overrides = {
     [await contracts.authority.getAddress()]: { code: PERMITTING_CODE },
     ...(isPaid && { [await contracts.facility(to).asset()]: { code: PAYING_CODE } }),
   };
-  try {
-    await ethCall([{ from: proposer, to, data: data.slice(0, READ_DATA_LENGTH) }, block, overrides]);
-    return { kind: "Passes" };
-  } catch (error) {
-    if (isError(error, "CALL_EXCEPTION") && error.data === PAYING) return { kind: "Passes" };
-    const refusal = explainRevert(error);
-    // Only our own errors have an underscore. Those of the access manager or the token show that the node ignores overrides.
-    if (refusal?.code.includes("_") !== true) return { kind: "Unknown" };
-    return { kind: refusal.code === "Facility_Standstill" ? "Standstill" : "Refused", refusal };
-  }
+  const call = { to, data: data.slice(0, READ_DATA_LENGTH) };
+  const run = async (...calls: (typeof call)[]): Promise<Verdict> => {
+    const outcome = (await runForOutcomes(ethCall, calls, { block, isStatic: false, overrides }))?.at(-1);
+    if (outcome?.isSuccess === true || outcome?.data === PAYING) return { kind: "Passes" };
+    const refusal = outcome && explainRevert(makeError("reverted", "CALL_EXCEPTION", { data: outcome.data } as never));
+    return refusal === undefined ? { kind: "Unknown" } : { kind: "Refused", refusal };
+  };
+  const today = await run(call);
+  if (today.refusal?.code !== "Facility_Standstill") return today;
+  const later = await run({ to, data: INTERFACES.facility.encodeFunctionData("standstill", [0]) }, call);
+  return later.kind === "Passes" ? { ...today, kind: "Standstill" } : later;
 }

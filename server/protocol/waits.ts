@@ -38,6 +38,13 @@ type KeeperCause =
   /** `isHalted`: the invoice may wait for the end of a halt, which it does only on contracts up to 0.9.0. */
   | { readonly kind: "RentStalled"; readonly lotIds: readonly bigint[]; readonly isHalted: boolean };
 
+/** What waits for the security agent, or for the administrator's review of its calls. */
+type AgentCause =
+  | { readonly kind: "AuctionEnding" | "OfferScheduled"; readonly untilAt: bigint }
+  | { readonly kind: "CallScheduled"; readonly operationId: string; readonly untilAt: bigint }
+  | { readonly kind: "CallToCancel"; readonly operationId: string; readonly verdict: string }
+  | { readonly kind: "CallStock"; readonly count: number };
+
 /** The kinds of reasons for which a payment date waits. */
 export const PAYMENT_WAITS = [
   "NotPaying",
@@ -52,7 +59,7 @@ export const PAYMENT_WAITS = [
   "Refused",
 ] as const satisfies readonly (DateCause | RentCause)["kind"][];
 
-export type Cause = RentCause | DateCause | CapitalCause | MarketCause | KeeperCause;
+export type Cause = RentCause | DateCause | CapitalCause | MarketCause | KeeperCause | AgentCause;
 
 /** Whether somebody loses money unless a person acts. */
 export function isAlert({ kind }: Cause): boolean {
@@ -65,6 +72,9 @@ export function isAlert({ kind }: Cause): boolean {
     "LotDark",
     "MayNotHold",
     "NoMoney",
+    "AuctionEnding",
+    "CallToCancel",
+    "CallStock",
   ].includes(kind);
 }
 
@@ -175,6 +185,16 @@ function causeText(cause: Cause): string {
       return 'only a purchase price that the leases hold prevents it; if "rackbond deploy verify" names a planted lease, that price returns to its payer, who may do this again, so enforce under the legal documents';
     case "RentStalled":
       return `only stalled rent prevents it: the escrow for ${lotsText(cause.lotIds)} counts as cash until the overdue invoice is made; ${cause.isHalted ? "telemetry is halted, so ask the risk manager to resolve the halt" : 'send it with "rackbond exit settle --lease", which says what it lacks'}`;
+    case "AuctionEnding":
+      return `it is at its floor from ${minuteText(cause.untilAt)}, and a further one can fall lower; to hold the price, the security agent must run "rackbond workout offer" seven days before`;
+    case "OfferScheduled":
+      return `the security agent has scheduled an offer for ${minuteText(cause.untilAt)}, which a start would undercut for good; anyone else can send it`;
+    case "CallScheduled":
+      return `the security agent can execute it from ${minuteText(cause.untilAt)}; "rackbond govern show ${cause.operationId}" says what it does`;
+    case "CallToCancel":
+      return `it is scheduled, but is not known to be a call for these days (${cause.verdict}); have the administrator run "rackbond govern cancel ${cause.operationId}"`;
+    case "CallStock":
+      return `${cause.count} more are scheduled than an honest agent needs; have the administrator run "rackbond deadlines --role admin", which says what to cancel`;
     case "ErrandsUsedUp":
       return `the keeper has paid for as many of these as it may in a day, and goes on at ${minuteText(cause.untilAt)}; anyone else can send it, or raise --errands`;
   }

@@ -1,5 +1,16 @@
 import { Type, type Static } from "typebox";
-import { Address, Count, Hash, PageLimit, U64, UnixTime, oneOf, orNull, strict } from "../protocol/schemaTypes.ts";
+import {
+  Address,
+  Count,
+  Flag,
+  Hash,
+  PageLimit,
+  U64,
+  UnixTime,
+  oneOf,
+  orNull,
+  strict,
+} from "../protocol/schemaTypes.ts";
 
 import { OPINIONS } from "../protocol/auditStatement.ts";
 
@@ -73,6 +84,14 @@ export const OperationSchema = Type.Object(
 );
 /** A page of events by eventId, the newest first. */
 export const EventsQuerySchema = Type.Object({ limit: PageLimit, before: Type.Optional(U64) }, strict);
+
+export const OperationsQuerySchema = Type.Object(
+  {
+    ...EventsQuerySchema.properties,
+    isOfAgent: Type.Optional({ ...Flag, description: "whether it is `offerLot`, `accelerate` or `releaseLost`" }),
+  },
+  strict,
+);
 
 /** An auditor's statement about some hours of a contract's history. */
 export const StatementSchema = Type.Object(

@@ -23,7 +23,7 @@ const FORMS: Readonly<Record<Exclude<Deadline["kind"], "InvoiceDue">, readonly s
   IndexStale: ["index fix --quotes FOLDER"],
   FixingDue: ["govern publish-rate <target> --file|--rate FILE|PERCENT"],
   OracleSetExpiring: ["govern call|propose telemetry.setConfig <id> <id> <id>"],
-  ProposalReady: ["govern execute <target>"],
+  ProposalReady: ["govern execute <target>", "staff execute --proposal <target>"],
   ProposalLapsed: ["govern show <target>"],
   EvidenceExpiring: [
     "auditor inventory --lot <lot> --list FILE --api <portal>",
@@ -61,6 +61,12 @@ const FORMS: Readonly<Record<Exclude<Deadline["kind"], "InvoiceDue">, readonly s
   LotRelease: ["operator release --lot <lot>"],
   PauseBorrowing: ["govern call|propose markets.pauseBorrowing <id>"],
   OracleBondShort: [],
+  ListedLeaseEnd: ["workout offer --lot <lot> --floor FLOOR"],
+  Acceleration: ["workout accelerate --facility <facility>"],
+  AuctionEnding: ["workout offer --lot <lot>"],
+  Casualty: ["workout release-lost --lot <lot>"],
+  CallScheduled: ["govern show <target>"],
+  CallToCancel: ["govern cancel <target>"],
 };
 
 const LEFT_OUT = {
@@ -82,6 +88,7 @@ export function checkCommand(deadline: Deadline, { portal, account }: Asker): De
   const without = { ...deadline, command: null, blanks: [] };
   // Anybody can make itself a debt of any size, and a portal can say that it concerns the account.
   if (kind === "InvoiceDue" && account !== undefined && !accounts.some((one) => isSame(one, account))) return without;
+  if (isClearingStock(deadline, given)) return deadline;
   const command = kind === "InvoiceDue" ? buildPayment(deadline) : fitForm(deadline, given, portal.replace(/\/$/, ""));
   if (command === undefined)
     return { ...without, otherwise: { en: `${otherwise.en} ${LEFT_OUT.en}`, ja: otherwise.ja + LEFT_OUT.ja } };
@@ -93,6 +100,12 @@ const isSame = (one: string, other: string) => one.toLowerCase() === other.toLow
 
 /** Whether a command takes a word as a plain value, and not as a flag or as the name of a file. */
 const isValue = (word: unknown): word is string => typeof word === "string" && /^[^-@]/.test(word);
+
+/** The deadline of a whole stock of calls has no single target. Its command can only cancel. */
+function isClearingStock({ kind, target }: Deadline, [group, verb, ...ids]: readonly string[]): boolean {
+  const isCancelling = kind === "CallToCancel" && target === null && group === "govern" && verb === "cancel";
+  return isCancelling && ids.length > 0 && ids.every((id) => /^0x[0-9a-f]{64}$/.test(id));
+}
 
 /** Pays the invoice that the deadline shows, and only if the chain has the lessee that it shows. */
 function buildPayment({ role, accounts, leaseId, target, what }: Deadline): string[] | undefined {

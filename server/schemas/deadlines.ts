@@ -53,6 +53,12 @@ export const DEADLINE_KINDS = [
   "LotRelease",
   "PauseBorrowing",
   "OracleBondShort",
+  "ListedLeaseEnd",
+  "Acceleration",
+  "AuctionEnding",
+  "Casualty",
+  "CallScheduled",
+  "CallToCancel",
 ] as const;
 
 export const DEADLINE_ROLES = [...OWN_ROLES, "investor", "provider", "insurer", "anyone", ...AUTHORITY_ROLES] as const;

@@ -1,5 +1,5 @@
 import { Type, type Static } from "typebox";
-import { Amount, Count, Hash, oneOf, orNull, strict, U64, UnixTime } from "../protocol/schemaTypes.ts";
+import { Address, Amount, Count, Hash, oneOf, orNull, strict, U64, UnixTime } from "../protocol/schemaTypes.ts";
 
 // The REST API's answers about a facility in trouble, and about the sale of its lots.
 
@@ -64,13 +64,40 @@ export const LotAuctionSchema = Type.Object(
     startAssets: Amount,
     floorAssets: Amount,
     endsAt: orNull(
-      time("when the price has stopped falling and a further auction can start; null if it does not fall with time"),
+      time(
+        "when the price stops falling, and a further auction can start or an early offer lapses; null if it does not fall with time",
+      ),
     ),
     stoppedUntilAt: orNull(time("the end of a standstill, until which the auction's clock stands still")),
   },
   strict,
 );
 
+/** A call of the security agent that waits or is ready. */
+export const ScheduledCallSchema = Type.Object(
+  {
+    eventId: U64,
+    operationId: Hash,
+    proposer: Address,
+    name: oneOf(["offerLot", "accelerate", "releaseLost"]),
+    lotId: orNull(U64),
+    assets: orNull(
+      Type.String({ ...Amount, description: "the floor of an offer, or the most that is paid for a lost lot" }),
+    ),
+    scheduledAt: UnixTime,
+    readyAt: time("from when it can be executed"),
+    expiresAt: UnixTime,
+    verdict: {
+      ...oneOf(["Passes", "Standstill", "Unknown", "Refused", "NoRole", "TooFar", "Malformed"]),
+      description: "whether it could be executed today if its delay were over",
+    },
+    refusalCode: orNull(Type.String({ description: "the error with which the facility would refuse it today" })),
+    mustCancel: Type.Boolean({ description: "whether the administrator should cancel it" }),
+  },
+  strict,
+);
+
+export type ScheduledCall = Static<typeof ScheduledCallSchema>;
 export type Workout = Static<typeof WorkoutSchema>;
 export type WorkoutEvent = Static<typeof WorkoutEventSchema>;
 export type LotAuction = Static<typeof LotAuctionSchema>;

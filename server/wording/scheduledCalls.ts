@@ -1,8 +1,12 @@
 import type { AgentCall, AgentFunction, Verdict } from "../protocol/scheduledCalls.ts";
+import type { ScheduledCall } from "../schemas/workout.ts";
 
 // The agent's scheduled calls in words, for notices, commands and the portal.
 
 type Text = Readonly<Record<"en" | "ja", string>>;
+
+/** No price is this high, and the facility lowers a floor to the price. */
+const BEYOND_ANY_ASSETS = 2n ** 128n;
 
 /** What a call would do, as a sentence. `call` is undefined if its arguments do not decode. */
 export function describeAgentCall(
@@ -12,6 +16,11 @@ export function describeAgentCall(
 ): Text {
   switch (call?.name) {
     case "offerLot":
+      if (call.floorAssets >= BEYOND_ANY_ASSETS)
+        return {
+          en: `Hold the price of lot ${call.lotId} for one auction, or offer it at the top price if none runs. A sale can end a lease that is not listed.`,
+          ja: `ロット${call.lotId}の価格を1回のオークションの間据え置きます。オークション中でなければ開始価格で売りに出します。売却されると、対象リース以外のリースは終了することがあります。`,
+        };
       return {
         en: `Offer lot ${call.lotId} in a public auction whose price falls no lower than ${money(call.floorAssets)}. A sale can end a lease that is not listed.`,
         ja: `ロット${call.lotId}を下限価格${money(call.floorAssets)}で公開オークションにかけます。売却されると、対象リース以外のリースは終了することがあります。`,
@@ -32,6 +41,17 @@ export function describeAgentCall(
         ja: `読み取れない引数で${name}を呼び出します。`,
       };
   }
+}
+
+/** The same for a call as the API gives it. */
+export function describeScheduledCall({ name, lotId, assets }: ScheduledCall, money: (assets: string) => string): Text {
+  const describe = (call?: AgentCall) => describeAgentCall(name, call, (units) => money(String(units)));
+  if (name === "accelerate") return describe({ name });
+  if (lotId === null || assets === null) return describe();
+  const [id, units] = [BigInt(lotId), BigInt(assets)];
+  return describe(
+    name === "offerLot" ? { name, lotId: id, floorAssets: units } : { name, lotId: id, maxAssets: units },
+  );
 }
 
 /** Why a call may stay or should be cancelled. `code` is that of the facility's refusal. */

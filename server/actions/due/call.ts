@@ -55,6 +55,8 @@ export interface Watched {
   readonly knownLeaseIds?: readonly bigint[];
   /** If set, a purchase's lots are offered even while their leases pay well. That is a choice for a holder. */
   readonly offersLetLots?: boolean;
+  /** From when the agent can execute an offer of a lot that it has scheduled, if there is one. */
+  readonly findOfferAt?: (lotId: bigint) => Promise<bigint | undefined>;
   /** What the oracles have reported. Without it, the coverage covenant is not tested. */
   readonly reports?: {
     /** The newest midnight whose meters are Final, if there is one. */

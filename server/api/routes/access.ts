@@ -2,8 +2,8 @@ import { pageOf as pageSchemaOf } from "../../schemas/api.ts";
 import {
   AccessQuerySchema,
   AccessSchema,
-  EventsQuerySchema,
   OperationSchema,
+  OperationsQuerySchema,
   RoleSchema,
   RolesQuerySchema,
   StatementSchema,
@@ -12,7 +12,7 @@ import {
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
-import { beforeOf, givenAddress, offsetPage, pageOf } from "./parameters.ts";
+import { beforeOf, flagOf, givenAddress, offsetPage, pageOf } from "./parameters.ts";
 
 /** Routes for access rights (who may call which function, after which delay) and for auditors' statements. */
 export function accessRoutes(app: Api, sources: Sources): void {
@@ -60,14 +60,14 @@ export function accessRoutes(app: Api, sources: Sources): void {
         operationId: "listOperations",
         summary: "Scheduled calls and their state, newest first",
         tags: ["access"],
-        querystring: EventsQuerySchema,
+        querystring: OperationsQuerySchema,
         response: answers({ 200: pageSchemaOf(OperationSchema) }),
       },
     },
     ({ query }) =>
       pageOf(
         query.limit,
-        (limit) => sources.operations({ limit, ...beforeOf(query) }),
+        (limit) => sources.operations({ limit, ...beforeOf(query) }, flagOf(query.isOfAgent)),
         ({ eventId }) => eventId,
       ),
   );

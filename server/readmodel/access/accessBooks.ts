@@ -91,7 +91,8 @@ function enter<Name extends AuthorityEvent>(books: AccessBooks, { name, args }: 
 
 export async function accessBooksOf(db: Db): Promise<AccessBooks> {
   const { rows } = await db.query<NamedEvent<"authority">>(
-    "select name, args from events where contract = 'authority' order by block, log_index",
+    "select name, args from events where contract = 'authority' and name = any($1) order by block, log_index",
+    [Object.keys(ENTRIES)],
   );
   const books: AccessBooks = { roles: new Map(), functions: new Map(), closedTargets: new Set() };
   roleOf(books, ADMIN_ROLE_ID);

@@ -156,8 +156,10 @@ const paymentDate: Rule = ({ address, sponsor, dates, paymentCount }, name) => [
 ];
 
 const cures: Rule = (deal, name, { lots }) => {
-  if (!SCHEDULED_STATES.includes(deal.state)) return [];
+  const isAccelerable = deal.agent?.acceleration !== undefined;
+  if (!SCHEDULED_STATES.includes(deal.state) && !isAccelerable) return [];
   const duties = deal.breaches.flatMap(({ trigger, subjectId, openedAt }): DealDuty[] => {
+    if (isAccelerable && trigger !== "Ltv") return [];
     if (trigger !== "Ltv" && trigger !== "Coverage" && trigger !== "Country") return [];
     const lot = trigger === "Ltv" ? undefined : lots.find(({ lotId }) => lotId === subjectId);
     const dueAt = afterStandstill(deal, Number(openedAt) + deal.covenantCureSec);
@@ -196,8 +198,8 @@ const cures: Rule = (deal, name, { lots }) => {
         stages: { warning: Number(openedAt), critical: actByAt - days(14) },
         what: trigger === "Coverage" && deal.newLotIds.includes(subjectId) ? unreported : what[trigger],
         otherwise: {
-          en: `The covenant has been broken since ${utc(openedAt)}. From ${utc(dueAt)} anyone can start early amortisation, which cannot be undone.`,
-          ja: `${utc(openedAt)}からコベナンツに抵触しています。${utc(dueAt)}以降は誰でも早期償還を開始でき、元には戻りません。`,
+          en: `The covenant has been broken since ${utc(openedAt)}. From ${utc(dueAt)} ${isAccelerable ? "the security agent can schedule the loan's enforcement" : "anyone can start early amortisation"}, which cannot be undone.`,
+          ja: `${utc(openedAt)}からコベナンツに抵触しています。${utc(dueAt)}以降は${isAccelerable ? "担保エージェントが担保権の実行を予約でき" : "誰でも早期償還を開始でき"}、元には戻りません。`,
         },
         command: commands[trigger],
       },

@@ -3,7 +3,7 @@ import { amount, figureText } from "../../actions/figures.ts";
 import { eventSql, type EventName, type NamedEvent } from "../../chain/eventFields.ts";
 import { inTurn, type View } from "../../chain/events.ts";
 import { dateAt } from "../../model/dates.ts";
-import { INTERFACES, type ContractName, type Contracts } from "../../protocol/contracts.ts";
+import { INTERFACES, type ContractName } from "../../protocol/contracts.ts";
 import { facilityNameOf } from "../../protocol/deal.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import { hasDealTerms } from "../../protocol/financing/dealTerms.ts";
@@ -14,6 +14,7 @@ import type { Lease } from "../../schemas/leases.ts";
 import { shownDebt } from "../../wording/shownAmounts.ts";
 import { operationsBefore } from "../access/access.ts";
 import { accessBooksOf, delaySecAt, roleOf } from "../access/accessBooks.ts";
+import type { CallReaders, PendingCalls } from "../access/scheduledCalls.ts";
 import { arrearsHistory, arrearsOf } from "../facility/arrears.ts";
 import { listedIn } from "../currencies.ts";
 import { booksOf } from "../facility/books.ts";
@@ -30,6 +31,7 @@ import { listLots, lotsWith } from "../registry/lots.ts";
 import { profilesAfter } from "../registry/profiles.ts";
 import { haltOf } from "../telemetry/epochs.ts";
 import type { Tokens } from "../tokens.ts";
+import { readAgentFacts } from "./agentFacts.ts";
 import { findNewLots, releasableOf, silenceOf, stallOf } from "./chainFacts.ts";
 import { days } from "./duty.ts";
 import { lendingMarketsOf } from "./lendingFacts.ts";
@@ -39,15 +41,14 @@ import { lendingMarketsOf } from "./lendingFacts.ts";
 export type Facts = Awaited<ReturnType<typeof factsOf>>;
 export type Deal = NonNullable<Awaited<ReturnType<typeof dealOf>>>;
 
-export interface Readers {
+export interface Readers extends CallReaders {
   readonly deployment: Pick<Deployment, "addresses" | "facilities" | "indexFeeds">;
   readonly tokens: Tokens;
-  readonly contractsAfter: (block: View["head"]) => Contracts;
 }
 
 const MAX_SYMBOL_LENGTH = 16;
 
-export async function factsOf(view: View, readers: Readers) {
+export async function factsOf(view: View, readers: Readers, pendingCalls: readonly PendingCalls[]) {
   const { db, head } = view;
   const { deployment, tokens } = readers;
   const all = { limit: ALL };
@@ -69,7 +70,12 @@ export async function factsOf(view: View, readers: Readers) {
   for (const { address, settings } of created)
     names.set(address, facilityNameOf(settings.classes.map(({ name }) => name)));
   // Anyone can open a lease in a token of their own, whose failure must not take the list from everybody.
-  const assets = [...new Set([deployment.addresses.asset, ...unpaid.map(({ asset }) => asset)])];
+  const assets = [
+    ...new Set([
+      deployment.addresses.asset,
+      ...[...unpaid, ...created.map(({ settings }) => settings)].map(({ asset }) => asset),
+    ]),
+  ];
   const unitOf = async (asset: string) => [asset, await tokens.factsOf(asset, head).catch(() => undefined)] as const;
   const units = new Map(await Promise.all(assets.map(unitOf)));
   const currencies = await listedIn(view, deployment.addresses.asset);
@@ -90,7 +96,9 @@ export async function factsOf(view: View, readers: Readers) {
     unpaid,
     lots,
     disputes: await disputesBefore(view, all, { isOpen: true }),
-    proposals: await operationsBefore(view, deployment, all),
+    proposals: await operationsBefore(view, deployment, all, false),
+    pendingCalls,
+    administrators: [...roleOf(access, ADMIN_ROLE_ID).members.keys()],
     relatedByTerms: await relatedByTermsOf(view),
     ratings: await newestOf(view, "valuation", ["Rated"], ["lessee"]),
     curves: await newestOf(view, "valuation", ["CurveSet"], ["modelId"]),
@@ -143,7 +151,8 @@ export async function factsOf(view: View, readers: Readers) {
 }
 
 /** A facility that is not over. */
-async function dealOf(view: View, { tokens, contractsAfter }: Readers, created: Created, leases: readonly Lease[]) {
+async function dealOf(view: View, readers: Readers, created: Created, leases: readonly Lease[]) {
+  const { tokens, contractsAfter } = readers;
   const { address, settings } = created;
   const books = await booksOf(view, address);
   const { state } = books;
@@ -170,6 +179,7 @@ async function dealOf(view: View, { tokens, contractsAfter }: Readers, created: 
     hasWorkout,
     standstill,
     lowDscr,
+    agent: await readAgentFacts(view, readers, created, books, everListed),
     /** The lots that it holds, and those that it can still draw on. */
     lotIds: new Set([...books.lotIds, ...listed.map(({ lotId }) => lotId)]),
     undrawnLotIds: listed.map(({ lotId }) => lotId).filter((lotId) => !books.lotIds.has(lotId)),

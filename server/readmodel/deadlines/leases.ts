@@ -2,6 +2,7 @@ import { addMonths } from "../../protocol/calendar.ts";
 import { PAYING_STATES } from "../../protocol/deal.ts";
 import { invoiceNumber } from "../../protocol/leasing/invoiceNumber.ts";
 import { counted } from "../../protocol/plural.ts";
+import type { Lease } from "../../schemas/leases.ts";
 import { blank, days, utc, type Duty } from "./duty.ts";
 import { concerning, dealsWith, type Facts } from "./facts.ts";
 import { officeDuty, standstillOf } from "./offices.ts";
@@ -96,7 +97,7 @@ export function invoiceDuties(facts: Facts): Duty[] {
 export function endDuties(facts: Facts): Duty[] {
   return facts.leases.flatMap((lease): Duty[] => {
     const { leaseId, lotId, exit, endAt, endCause } = lease;
-    const dueAt = Number(endAt ?? addMonths(BigInt(lease.startAt), lease.periodCount));
+    const dueAt = findLeaseEndAt(lease);
     if (lease.state !== "Running" || dueAt <= facts.nowAt) return [];
     const monthCount = endAt === null && lease.isRenewed !== true ? exit.renewalPeriodCount : 0;
     const verb = monthCount > 0 ? "renew" : exit.purchaseAssets === "0" ? undefined : "purchase";
@@ -225,4 +226,8 @@ function undoingOf(lotId: string, leaseId: string, dueAt: number) {
     command: ["lessee", "end-purchase", "--lease", leaseId],
     page: `lessee?lease=${leaseId}`,
   };
+}
+
+export function findLeaseEndAt({ endAt, startAt, periodCount }: Lease): number {
+  return Number(endAt ?? addMonths(BigInt(startAt), periodCount));
 }

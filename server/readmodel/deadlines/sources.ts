@@ -3,8 +3,10 @@ import { LRUCache } from "lru-cache";
 import type { View } from "../../chain/events.ts";
 import { countEntries } from "../../protocol/deployment.ts";
 import { isOfRole, type Deadline, type RoleFilter } from "../../schemas/deadlines.ts";
+import { openPendingCalls } from "../access/scheduledCalls.ts";
 import { createdAt } from "../facility/deals.ts";
 import type { InView } from "../views.ts";
+import { listAgentDuties } from "./agent.ts";
 import { credentialDuties, credentialFactsOf } from "./credentials.ts";
 import { deadlinesOf } from "./duty.ts";
 import { facilityDuties } from "./facilities.ts";
@@ -15,6 +17,7 @@ import { pauseDuties } from "./lending.ts";
 import { coverDuties, disputeDuties, evidenceDuties, hearingDuties, unbondingDuties } from "./lots.ts";
 import { proposalDuties } from "./offices.ts";
 import { haltDuties, searchDuties, silenceDuties, stalledRentDuties } from "./reports.ts";
+import { listCallDuties } from "./scheduledCalls.ts";
 import { stuckDateDuties } from "./stuckDates.ts";
 
 const RULES = [
@@ -33,6 +36,8 @@ const RULES = [
   coverDuties,
   hearingDuties,
   facilityDuties,
+  listAgentDuties,
+  listCallDuties,
   stuckDateDuties,
   pauseDuties,
   searchDuties,
@@ -61,13 +66,22 @@ export function deadlinesFrom(facts: Facts): Deadline[] {
 
 /** The list is made once for a block, whoever asks and with whatever filter. */
 export function deadlineSources(view: InView, readers: Readers) {
+  const readPending = openPendingCalls(readers);
   const byBlock = new LRUCache<string, Deadline[], View>({
     max: 4,
     ignoreFetchAbort: true,
-    fetchMethod: async (_key, _stale, { context }) => deadlinesFrom(await factsOf(context, readers)),
+    fetchMethod: async (_key, _stale, { context }) =>
+      deadlinesFrom(await factsOf(context, readers, await readPending(context))),
   });
   return {
     isFacility: (address: string) => view(async (now) => (await createdAt(now, address)) !== undefined),
+
+    /** The agent's calls on a facility that wait or are ready; undefined for an address that is no facility. */
+    scheduledCalls: (address: string) =>
+      view(async (now) => {
+        if ((await createdAt(now, address)) === undefined) return undefined;
+        return (await readPending(now)).find(({ facility }) => facility === address)?.calls ?? [];
+      }),
 
     /** The earliest first. Commands have `PORTAL` in place of the portal's address. `viewer` is who is signed in. */
     deadlines: ({ account, role, facility, kind, isNear }: DeadlineFilter = {}, viewer?: string): Promise<Deadline[]> =>

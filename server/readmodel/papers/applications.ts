@@ -39,6 +39,18 @@ const HAS_STATE = {
   Created: `a.sponsor in (${SPONSORS}) and ${FACILITY} is not null`,
 };
 
+/** The application that a facility was created for, if there is one. */
+export async function findApplicationOf(
+  db: FactsOptions["store"]["db"],
+  { address, sponsor }: { readonly address: string; readonly sponsor: string },
+): Promise<Pick<Application, "deal" | "dealRules"> | undefined> {
+  const { rows } = await db.query<{ content: Application }>(
+    `select a.content from applications a where a.sponsor = $1 and ${FACILITY} = $2`,
+    [sponsor, address],
+  );
+  return rows[0]?.content;
+}
+
 /** Sponsors' applications. The deal and its parties never change: another deal is another application. */
 export function applicationSources({ store, deployment }: Pick<FactsOptions, "store" | "deployment">) {
   const view = viewsOf(store);
@@ -66,7 +78,7 @@ export function applicationSources({ store, deployment }: Pick<FactsOptions, "st
     const lengthAndText = AbiCoder.defaultAbiCoder()
       .encode(["string"], [symbol])
       .slice(2 + 64);
-    const operations = await view((now) => operationsBefore(now, deployment, { limit: ALL }));
+    const operations = await view((now) => operationsBefore(now, deployment, { limit: ALL }, false));
     return operations.find(
       ({ state, target, callData }) =>
         (state === "Waiting" || state === "Ready") &&

@@ -152,8 +152,12 @@ function eventText({ amount, tranche }: Paper, { name, args }: DatedEvent): stri
       return `Breach ${name === "BreachOpened" ? "declared" : "cured"}: ${TRIGGER_NAMES[TRIGGERS[Number(args.trigger)]!]}${args.subjectId === "0" ? "" : `, lot ${args.subjectId}`}.`;
     case "InterestMissed":
       return `${tranche(Number(args.classIndex))} interest was ${args.missedAt === "0" ? "made good" : "missed"}.`;
-    case "DefaultDeclared":
-      return `Default declared for ${tranche(Number(args.classIndex))}: ${TRIGGER_NAMES[TRIGGERS[Number(args.trigger)]!]}.`;
+    case "DefaultDeclared": {
+      const trigger = TRIGGERS[Number(args.trigger)]!;
+      return trigger === "Dscr" || trigger === "Ltv"
+        ? `The security agent accelerated the loan: ${TRIGGER_NAMES[trigger]}.`
+        : `Default declared for ${tranche(Number(args.classIndex))}: ${TRIGGER_NAMES[trigger]}.`;
+    }
     case "Pledged":
       return `Lot ${args.lotId} was added.`;
     case "Released":
@@ -162,7 +166,7 @@ function eventText({ amount, tranche }: Paper, { name, args }: DatedEvent): stri
     case "LotVacant":
       return `Lot ${args.lotId} is vacant, and can be sold from ${dateText(args.saleFromAt)}.`;
     case "AuctionStarted":
-      return `Lot ${args.lotId} was offered for ${amount(args.startAssets)}.`;
+      return `Lot ${args.lotId} was offered for ${amount(args.startAssets)}, with a floor of ${amount(args.floorAssets)}.`;
     case "LotSold":
       return `Lot ${args.lotId} was sold for ${amount(args.priceAssets)}.`;
     case "LotPurchased":
