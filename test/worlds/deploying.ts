@@ -4,7 +4,13 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { Transaction, Wallet, id, type JsonRpcProvider } from "ethers";
+import { Transaction, Wallet, encodeBytes32String, id, type JsonRpcProvider } from "ethers";
+import { readDeployment } from "../../server/cli/commandContext.ts";
+import { leaseTermsOf } from "../../server/model/deal/leases.ts";
+import { amountOf, parseDeal } from "../../server/model/dealFile.ts";
+import { contractsAt, send } from "../../server/protocol/contracts.ts";
+import { contractTerms, countryBytes, signTerms } from "../../server/protocol/leaseTerms.ts";
+import { domainOf } from "../../server/protocol/typed.ts";
 import type { LocalChain } from "../../world/chain.ts";
 import { startEmptyChain } from "./chain.ts";
 import { runHere, startProcess, type Outcome } from "./commands.ts";
@@ -91,12 +97,31 @@ export function deployArgs(...others: string[]): string[] {
   return ["deploy", "--json", ...system, ...others];
 }
 
+/** A shipped purchase that begins on another day. Its table of call prices would not fit that, so it has no call. */
+function moveDeal(startOn: string): object {
+  const text = readFileSync(join(import.meta.dirname, "../../simulate/deals/xai-2026.json"), "utf8");
+  const moved = JSON.parse(text.replace('"2026-01-01"', `"${startOn}"`)) as object;
+  return { ...moved, callableMonth: undefined, callPricesBps: undefined };
+}
+
+/** Before the hand-over, the deployer registers and lets the lot that `facilityArgs` lists. */
+export async function openDealLot(folder: string, provider: JsonRpcProvider, startOn: string): Promise<void> {
+  const deal = parseDeal("deal", JSON.parse(JSON.stringify(moveDeal(startOn)))).content;
+  const { addresses } = readDeployment(join(folder, "deployment.json"));
+  const { registry, leases } = contractsAt(addresses, DEPLOYER.connect(provider));
+  const [{ model, tdpW, gpuCount, cost, country, gridZone }, lessee] = [deal.lots[0]!, new Wallet(id("lessee"))];
+  const { timestamp } = (await provider.getBlock("latest"))!;
+  await send(registry.addModel(model, tdpW));
+  await send(registry.registerSite(countryBytes(country), encodeBytes32String(gridZone)));
+  await send(registry.registerLot(1, id(model), gpuCount, amountOf(deal, cost), timestamp, id("boards")));
+  const parties = { lotId: 1n, lessee: lessee.address, payee: DEPLOYER.address, asset: addresses.asset };
+  const terms = leaseTermsOf(deal, deal.leases[0]!, parties);
+  await send(leases.open(contractTerms(terms), await signTerms(lessee, domainOf(await leases.eip712Domain()), terms)));
+}
+
 /** Writes a deal that begins on a day, and returns the command that creates its facility. */
 export function facilityArgs(folder: string, startOn: string): string[] {
-  const deal = readFileSync(join(import.meta.dirname, "../../simulate/deals/xai-2026.json"), "utf8");
-  const moved = JSON.parse(deal.replace('"2026-01-01"', `"${startOn}"`)) as object;
-  // No lot is registered, and only a loan can do without a list of its lots. Its market must be asked for.
-  writeFileSync(join(folder, "deal.json"), JSON.stringify({ ...moved, ownership: "loan" }));
+  writeFileSync(join(folder, "deal.json"), JSON.stringify(moveDeal(startOn)));
   return [
     "facility",
     "--deal",
@@ -105,6 +130,8 @@ export function facilityArgs(folder: string, startOn: string): string[] {
     AUDITOR,
     "--payees",
     `${AUDITOR},${AUDITOR}`,
+    "--lots",
+    "1",
     "--add-classes",
     "A",
   ];
