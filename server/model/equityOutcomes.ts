@@ -10,7 +10,8 @@ import { distribute } from "./payment.ts";
 import { PREMISES, SALE_SEC } from "./premises.ts";
 import { meetsBidAt } from "./risk/bids.ts";
 import { OPERATOR } from "./risk/sales.ts";
-import { declareInterestDefault, declareMaturityDefault } from "./triggers.ts";
+import { AGENT_SEC, isWorthKeeping } from "./securityAgent.ts";
+import { accelerate, declareInterestDefault, declareMaturityDefault, findGroundToAccelerate } from "./triggers.ts";
 
 // Runs a facility from its present state to its end, and notes what each tranche gets or loses (docs/reference/methods.md).
 
@@ -24,6 +25,8 @@ export interface LotAhead {
   readonly rents: readonly Income[];
   /** The end of its lease; now if it has none. */
   readonly leasedUntilAt: bigint;
+  /** The facility lists that lease, so an auction's floor counts its rent. */
+  readonly isListed?: boolean;
   /** What the lessee's purchase option brings beyond the rents; 0 if there is none. */
   readonly optionAssets: bigint;
   /** It has no effect, because `bookAt` knows the age. */
@@ -98,10 +101,12 @@ export function basePaymentsFrom(
 }
 
 /** When a lot is sold outside enforcement. Its first auction ends at its book value, and each further one falls lower. */
-function saleAt({ bookAt, bidAt }: StressedLot, offeredAt: bigint, durationSec: number): bigint {
+function saleAt({ bookAt, bidAt }: StressedLot, offeredAt: bigint, { terms }: model.Facility): bigint {
+  const durationSec = Number(terms.auction.durationSec);
   let [startedAt, start] = [Number(offeredAt) + durationSec, bookAt(offeredAt)];
   for (let count = 1; count < MAX_AUCTION_COUNT; count++) {
-    const floor = (start * Number(KEPT_PRICE_BPS)) / 10_000;
+    const kept = (start * Number(KEPT_PRICE_BPS)) / 10_000;
+    const floor = terms.lacksAgentPowers ? kept : Math.min(kept, bookAt(BigInt(startedAt)));
     const soldAt = meetsBidAt({ startedAt, durationSec, start, floor }, (at) => bidAt(BigInt(at)));
     if (soldAt < Infinity) return BigInt(soldAt);
     [startedAt, start] = [startedAt + durationSec, floor];
@@ -135,7 +140,10 @@ export interface RunOff {
   usedUntilAt: bigint;
   nowAt: bigint;
   paidAssets: bigint;
+  /** When the enforcement sells the lots. */
   forcedAt: bigint | undefined;
+  /** When the security agent accelerates the loan. */
+  accelerationAt?: bigint | undefined;
   /** The time of the last sale so far, and the proceeds of all. */
   sale: { readonly soldAt: bigint; readonly assets: bigint; readonly isForced: boolean } | undefined;
   dateCount: number;
@@ -170,7 +178,8 @@ export function runDate(run: RunOff): void {
   const { facility, lots, salesAt } = run;
   const dueAt = model.paymentAt(facility, facility.nextIndex);
   const [runAt, laterAt] = [max(run.nowAt, dueAt), (model.dayOf(model.cutOffAt(facility)) + 1n) * DAY_SEC];
-  if (declaresDefault(facility, runAt - 1n)) run.forcedAt = runAt + SALE_SEC;
+  const isAccelerated = (run.accelerationAt ?? runAt + 1n) <= runAt && accelerate(facility, runAt - 1n, undefined);
+  if (isAccelerated || declaresDefault(facility, runAt - 1n)) run.forcedAt = runAt + SALE_SEC;
   for (const { assets, isFee, periodEndAt = 0n } of run.coming.filter(({ belongsAt }) => belongsAt < laterAt)) {
     if (isFee) model.bookSale(facility, assets);
     else model.collect(facility, assets);
@@ -180,20 +189,23 @@ export function runDate(run: RunOff): void {
   for (const lot of lots.filter(({ lotId }) => facility.lots.has(lotId))) {
     const isFree = lot.leasedUntilAt <= dueAt;
     const isBought = isFree && lot.optionAssets > 0n && lot.optionAssets <= lot.bookAt(lot.leasedUntilAt);
-    const soldAt = [salesAt.get(lot.lotId), run.forcedAt].find((at) => at !== undefined && at <= dueAt);
+    const forcedAt = findForcedSaleAt(run, lot);
+    const soldAt = [salesAt.get(lot.lotId), forcedAt].find((at) => at !== undefined && at <= dueAt);
     if (!isBought && soldAt === undefined) continue;
     const assets = isBought ? lot.optionAssets : BigInt(Math.floor(lot.bidAt(soldAt ?? runAt)));
     if (!releaseLot(facility, runAt, lot.lotId)) {
       sell(facility, lot.lotId, assets, runAt);
-      const isForced = facility.state === "Enforcement";
+      const isForced = facility.state === "Enforcement" || (!isBought && soldAt === forcedAt);
       run.sale = { soldAt: soldAt ?? lot.leasedUntilAt, assets: assets + (run.sale?.assets ?? 0n), isForced };
     }
     if (!isFree) run.coming = run.coming.filter(({ lotId }) => lotId !== lot.lotId);
   }
   distribute(facility, runAt);
+  const mayAccelerate = !facility.terms.lacksAgentPowers && findGroundToAccelerate(facility, runAt, undefined);
+  run.accelerationAt = mayAccelerate ? (run.accelerationAt ?? runAt + BigInt(AGENT_SEC)) : undefined;
   for (const lot of model.areSeniorsWhole(facility) ? lots : [])
     if (lot.leasedUntilAt <= dueAt && !salesAt.has(lot.lotId))
-      salesAt.set(lot.lotId, saleAt(lot, runAt + BigInt(RUN_LAG_SEC), Number(facility.terms.auction.durationSec)));
+      salesAt.set(lot.lotId, saleAt(lot, runAt + BigInt(RUN_LAG_SEC), facility));
   run.isOver = ++run.dateCount === MAX_DATE_COUNT || (facility.lots.size === 0 && run.coming.length === 0);
   if (run.isOver) {
     if (!model.areSeniorsWhole(facility)) facility.state = "Enforcement";
@@ -203,6 +215,20 @@ export function runDate(run: RunOff): void {
   if (assets > 0n) run.payments = [...run.payments, { dueAt: String(runAt), assets: String(assets) }];
   run.paidAssets += assets;
   run.nowAt = runAt;
+}
+
+/**
+ * When a lot is sold against the debt; undefined if it is not. The security agent offers a purchase's lot whose lease is
+ * over, and in enforcement it holds the floor of one whose listed rent is worth keeping.
+ */
+function findForcedSaleAt({ facility, forcedAt }: RunOff, lot: StressedLot): bigint | undefined {
+  if (facility.terms.lacksAgentPowers) return forcedAt;
+  const idleSaleAt = lot.leasedUntilAt + SALE_SEC;
+  if (forcedAt === undefined)
+    return model.isPurchase(facility) && !model.areSeniorsWhole(facility) ? idleSaleAt : undefined;
+  const rents = lot.isListed ? lot.rents.filter(({ periodEndAt = 0n }) => periodEndAt > forcedAt) : [];
+  const [rent, bidAt] = [Number(sum(rents.map(({ assets }) => assets))), (at: number) => lot.bidAt(BigInt(at))];
+  return isWorthKeeping(rent, bidAt, Number(forcedAt), Number(lot.leasedUntilAt)) ? idleSaleAt : forcedAt;
 }
 
 /** Runs to the end, and returns what the equity has got and what the senior tranches have lost. */
@@ -222,6 +248,7 @@ function declaresDefault(facility: model.Facility, timeAt: bigint): boolean {
 
 function sell(facility: model.Facility, lotId: string, assets: bigint, timeAt: bigint): void {
   model.bookSale(facility, assets);
-  if (!model.isPurchase(facility)) facility.recourses.push({ operator: OPERATOR, assets });
+  if (!model.isPurchase(facility) && !facility.terms.lacksAgentPowers)
+    facility.recourses.push({ operator: OPERATOR, assets });
   leave(facility, timeAt, lotId);
 }

@@ -2,7 +2,7 @@ import { DAY_SEC } from "../protocol/units.ts";
 import type { EquityOutcome } from "../schemas/outcomes.ts";
 import { BID_SHARE } from "./risk/bids.ts";
 
-/** The time from a lessee's or the facility's default to a sale. It is cautious: an auction can end sooner. */
+/** The time from a lessee's or the facility's default to a sale. It is cautious: the security agent's auction can end sooner. */
 export const SALE_SEC = 90n * DAY_SEC;
 
 interface Premise {

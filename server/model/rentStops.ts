@@ -122,7 +122,7 @@ function courseOf(run: RunOff, delaySec: bigint): CoursePoint[] {
   while (!run.isOver && facility.lots.size > 0) {
     const pledged = run.lots.filter(({ lotId }) => facility.lots.has(lotId));
     runDate(run);
-    if (run.sale?.isForced) break;
+    if (run.sale?.isForced && facility.state === "Enforcement") break;
     course.push(noted(pledged));
   }
   return course;

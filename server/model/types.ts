@@ -78,6 +78,8 @@ export interface FacilityTerms {
   readonly listedLotIds?: readonly string[];
   /** An older facility or deal file may not say who owns the hardware, and then runs as a loan. */
   readonly ownership?: Ownership;
+  /** It is of 0.10.0 or earlier, and its forecasts keep those rules: the security agent can only grant a standstill. */
+  readonly lacksAgentPowers?: boolean;
   /** The largest part of a lot's cost that may be drawn; all of it by default. */
   readonly advanceBps?: bigint;
   /** 0: none. */

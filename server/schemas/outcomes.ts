@@ -38,7 +38,10 @@ const StopSchema = Type.Object(
     feeAssets: Type.String({ ...Amount, description: "the fee that the lessee pays for leaving" }),
     sale: Type.Union(
       [Type.Object({ soldAt: UnixTime, assets: Amount, isForced: Type.Boolean() }, strict), Type.Null()],
-      { description: "the time of the last sale, the proceeds of all, and whether it is in enforcement" },
+      {
+        description:
+          "the time of the last sale, the proceeds of all, and whether it is in enforcement or by the security agent",
+      },
     ),
   },
   strict,

@@ -46,8 +46,8 @@ const WORDS = {
     ja: `この案件の次のリースには、格付けのある独立したリース先がいません：${leaseIds.join(", ")}。持分の価値はハードウェアだけに依存するため、賃料がすべて支払われていても、${canLapse ? "証拠の失効や" : ""}価格指数の下落で貸付が清算されることがあります。`,
   }),
   downturn: ({ trancheBps }: MarketLoss) => ({
-    en: `If ${DOWNTURN.en}, these shares would lose ${lossText(trancheBps)}. That assumes that all rent stops today, and that the GPUs sell for ${BID} of their depreciated cost, ${SALE_DAY_COUNT} days after enforcement.`,
-    ja: `${DOWNTURN.ja}した場合、この持分の損失率は${lossText(trancheBps)}です。本日すべての賃料が止まり、担保権実行の${SALE_DAY_COUNT}日後にGPUを減価償却後の価額の${BID}で売却する想定です。`,
+    en: `If ${DOWNTURN.en}, these shares would lose ${lossText(trancheBps)}. That assumes that all rent stops today, and that the GPUs sell for ${BID} of their depreciated cost, at the latest ${SALE_DAY_COUNT} days after enforcement.`,
+    ja: `${DOWNTURN.ja}した場合、この持分の損失率は${lossText(trancheBps)}です。本日すべての賃料が止まり、担保権実行の${SALE_DAY_COUNT}日後までにGPUを減価償却後の価額の${BID}で売却する想定です。`,
   }),
   depositors: ({ depositsBps, atLimitBps }: MarketLoss) => ({
     en: `Depositors would lose ${lossText(depositsBps)} with today's loans, and ${lossText(atLimitBps)} of a loan at the limit.`,

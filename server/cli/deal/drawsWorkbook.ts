@@ -60,6 +60,10 @@ function listDraws(one: DrawsCase, first: number): Cell[][] {
       `Loss in the worst month${one.worstDefault.isAsPlanned ? ", as planned" : ""}`,
       figure(one.drawn > 0 ? one.worstDefault.amount : null),
     ],
+    [
+      `Loss without an agent${one.worstDefaultWithoutAgent.isAsPlanned ? ", as planned" : ""}`,
+      figure(one.drawn > 0 ? one.worstDefaultWithoutAgent.amount : null),
+    ],
     ["Yield on drawn money", figure(one.yieldOnDrawn, PERCENT)],
     ["Yield on committed money", figure(one.yieldOnCommitted, PERCENT)],
   ];

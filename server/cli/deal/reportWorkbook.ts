@@ -41,10 +41,16 @@ export function reportWorkbook(
 ): Buffer {
   const expected = report.classes
     .slice(0, report.hasEquityStake ? undefined : -1)
-    .map(({ name, expectedLoss }) => [
-      `${className(name)}: expected loss on random paths`,
-      figure(expectedLoss, PERCENT),
-    ]);
+    .flatMap(({ name, expectedLoss, worstDefault }, index) => {
+      const without = report.withoutAgent.classes[index]!;
+      const losses = {
+        "expected loss on random paths": expectedLoss,
+        "expected loss without an agent": without.expectedLoss,
+        "loss in the worst month": worstDefault.loss,
+        "worst loss without an agent": without.worstDefault.loss,
+      };
+      return Object.entries(losses).map(([title, loss]) => [`${className(name)}: ${title}`, figure(loss, PERCENT)]);
+    });
   const cases = leadFirst(report).map((scenario) => casePage(deal.content, report, scenario));
   const summary: Page = {
     name: "Summary",
@@ -218,6 +224,7 @@ function casePage(deal: Deal, report: CreditReport, scenario: ScenarioReport): P
     results.push(
       [`${title}: at stake`, figure(opening.stake)],
       [`${title}: loss`, figure(loss, PERCENT, formula`MAX(0,${lost}/${stake})`)],
+      [`${title}: loss without an agent`, figure(scenario.lossesWithoutAgent[index], PERCENT)],
       [`${title}: yield`, figure(rate > LEAST_YIELD ? rate : -1, PERCENT, rateCode)],
     );
   }

@@ -2,9 +2,12 @@ import { ZeroAddress } from "ethers";
 
 import { max, min, minus, sum } from "../../protocol/bigints.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
+import { hasDealTerms } from "../../protocol/financing/dealTerms.ts";
 import { lotValueOf } from "../../protocol/lotValue.ts";
 import { demand } from "../../protocol/refusal.ts";
+import { BPS } from "../../protocol/units.ts";
 import type { CallPrice } from "../../schemas/outcomes.ts";
+import { ceilDiv } from "../schedule.ts";
 import { computeTableAssets } from "./table.ts";
 
 // The facility names its price only after the due dates and an appraisal. This computes it before them, by
@@ -15,11 +18,9 @@ export async function readCallPrice(contracts: Contracts, address: string, lotId
   const facility = contracts.facility(address);
   const seniorAssets = await readSeniorAssets(contracts, address);
   const { token, outstandingAssets, terms } = await facility.classAt(seniorAssets.length);
-  // An older facility can be without terms, and its price then lacks the residual class's principal.
-  const principalAssets =
-    ((await contracts.released?.facility(address).paysSurplus()) ?? true)
-      ? minus(outstandingAssets, await facility.capitalAssets())
-      : 0n;
+  const principalAssets = (await hasDealTerms(facility))
+    ? minus(outstandingAssets, await facility.capitalAssets())
+    : 0n;
   const residual = contracts.classToken(token);
   const needsAppraisal =
     (await facility.borrower()) === ZeroAddress ||
@@ -42,14 +43,14 @@ export async function readCallPrice(contracts: Contracts, address: string, lotId
   return { priceAssets, classAssets, binding, tableAssets, needsAppraisal };
 }
 
-/** What a call pays each senior class. */
+/** What a call pays each senior class. It has the whole premium, which `callPremiumAssets` lacks in enforcement. */
 export async function readSeniorAssets(contracts: Contracts, address: string): Promise<bigint[]> {
   const facility = contracts.facility(address);
   return await Promise.all(
-    Array.from(
-      { length: Number(await facility.classCount()) - 1 },
-      async (_, index) => (await facility.owedAssets(index)) + (await facility.callPremiumAssets(index)),
-    ),
+    Array.from({ length: Number(await facility.classCount()) - 1 }, async (_, index) => {
+      const { outstandingAssets, terms } = await facility.classAt(index);
+      return (await facility.owedAssets(index)) + ceilDiv(outstandingAssets * terms.callPremiumBps, BPS);
+    }),
   );
 }
 

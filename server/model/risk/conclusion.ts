@@ -1,5 +1,6 @@
 import { MONTH_HOURS } from "../../protocol/hardware/gpuModels.ts";
 import { counted } from "../../protocol/plural.ts";
+import { DAY_SEC } from "../../protocol/seconds.ts";
 import { LIFE_MONTH_COUNT } from "../../schemas/papers.ts";
 import type { BookletTable } from "../../wording/papers/booklet.ts";
 import { coverLimitText } from "../../wording/ratios.ts";
@@ -7,6 +8,7 @@ import { uncountedBalloonOf } from "../deal/balloon.ts";
 import { applying } from "../deal/figureTexts.ts";
 import { amountOf, periodCountOf, type Deal } from "../dealFile.ts";
 import { paymentAtOf } from "../dealTerms.ts";
+import { AGENT_SEC } from "../securityAgent.ts";
 import { areCostsInFees } from "./cashTable.ts";
 import { followsMarket } from "./course.ts";
 import { DEFINITIONS } from "./definitions.ts";
@@ -52,6 +54,7 @@ export function conclusionTable(deal: Deal, report: CreditReport, mark: Mark): B
       coverRow(deal, report, mark),
       ...breakEvenRows(deal, report),
       lossRow(deal, report),
+      describeLossWithoutAgent(report),
     ],
   };
 }
@@ -103,6 +106,18 @@ function lossRow(deal: Deal, report: CreditReport): string[] {
   }
   return [DEFINITIONS.worstDefault.term.en, lossText(worst.loss), sentences.join(" ")];
 }
+
+function describeLossWithoutAgent({
+  withoutAgent: { worstDefault: worst },
+  collateral,
+  currency,
+}: CreditReport): string[] {
+  const sale = worst.sale === null ? "no sale" : `a sale after ${counted(worst.sale.months, "month")}`;
+  const amount = worst.loss > 0 ? `${wholeText(worst.loss * collateral.debt, currency)}, with ${sale}. ` : "";
+  return [DEFINITIONS.withoutAgent.term.en, lossText(worst.loss), amount + AGENT_PREMISE];
+}
+
+export const AGENT_PREMISE = `All other figures assume an honest security agent that acts within ${AGENT_SEC / DAY_SEC} days.`;
 
 export function premiseOf(deal: Deal): string {
   if (!followsMarket(deal))

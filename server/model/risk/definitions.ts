@@ -20,9 +20,15 @@ export const DEFINITIONS = {
   ),
   worstDefault: defined(
     "Loss in the worst month",
-    "The loss if all lessees stop paying in the worst month of the leading case, no lot is let again, and resale prices follow their curve. The months until the sale count from the end of the first unpaid month. Bills and interest are paid before principal. By the contracts' rules, the loss is also tried with an operator that pays the bills, because the reserve then lasts longer and delays the sale. The loss is a part of the principal at the start, and by those rules the lots sell as soon as their auction meets the bid. The portal's loss is that of a default today, with a sale 90 days after enforcement, so it can be higher.",
+    "The loss if all lessees stop paying in the worst month of the leading case, no lot is let again, and resale prices follow their curve. The months until the sale count from the end of the first unpaid month. Bills and interest are paid before principal. By the contracts' rules, the loss is also tried with an operator that pays the bills, because the reserve then lasts longer and delays the sale. The loss is a part of the principal at the start, and by those rules the lots sell as soon as their auction meets the bid. The portal's loss is that of a default today, with a sale 90 days after enforcement or a lease's end, so it can be higher.",
     "最悪の月の不履行時の損失",
-    "主シナリオで最も不利な月に全リース先が支払いを止め、別のリース先へのリースがなく、中古価格が残価曲線に従う場合の損失。コントラクトの規則に従う場合は、運営実費を案件が支払う場合と、GPU事業者が負担して売却が遅れる場合のうち、大きい方を示します。損失は当初元本に対する割合で、コントラクトの規則では競売が入札額に達し次第売却します。ポータルの損失率は本日の債務不履行と担保権実行の90日後の売却を前提とするため、これを上回ることがあります。",
+    "主シナリオで最も不利な月に全リース先が支払いを止め、別のリース先へのリースがなく、中古価格が残価曲線に従う場合の損失。コントラクトの規則に従う場合は、運営実費を案件が支払う場合と、GPU事業者が負担して売却が遅れる場合のうち、大きい方を示します。損失は当初元本に対する割合で、コントラクトの規則では競売が入札額に達し次第売却します。ポータルの損失率は本日の債務不履行と担保権実行またはリース終了の90日後の売却を前提とするため、これを上回ることがあります。",
+  ),
+  withoutAgent: defined(
+    "Loss without an agent",
+    "The loss in the worst month if the security agent never acts; all other figures assume one that acts in time. No idle lot is then offered, no loan is accelerated, and an auction falls below the market curve value by only a fifth at a time. A lender's own months until the sale do not apply. A dishonest agent can cost more.",
+    "担保エージェント不在時の損失",
+    "担保エージェントが何もしない場合の、最悪の月の不履行時の損失。他の数値は、適時に対応する担保エージェントを前提とします。遊休ロットの売出しも期限の利益の喪失もなく、競売価格は簿価を下回ると1回につき2割ずつしか下がりません。貸し手が設定した売却までの月数は適用しません。不誠実な担保エージェントによる損失は、これを上回ることがあります。",
   ),
   yield: defined(
     "Yield",

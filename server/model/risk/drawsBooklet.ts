@@ -8,8 +8,9 @@ import type { DrawnDeal } from "../deal/draws.ts";
 import { nameDraws } from "../deal/drawsReview.ts";
 import { applying } from "../deal/figureTexts.ts";
 import { faultText } from "../dealFigures.ts";
-import { chartTable, lacksCosts, MISSING_COSTS, policyRow, premiseOf } from "./conclusion.ts";
+import { AGENT_PREMISE, chartTable, lacksCosts, MISSING_COSTS, policyRow, premiseOf } from "./conclusion.ts";
 import { followsMarket } from "./course.ts";
+import { DEFINITIONS } from "./definitions.ts";
 import { averageExpectedLoss, type DrawsCase, type DrawsReport } from "./drawsReport.ts";
 import { coverText, lossText, percentOf, shareText, signOf, STATE_WORDS, wholeText } from "./figureWords.ts";
 import { totalOf } from "./lettings.ts";
@@ -166,6 +167,7 @@ function conclude({ planned, late, lateMonths }: DrawsReport, each: EachDraw): B
           stops[1] && `Late: ${stops[1]}${isLess ? ", on less debt" : ""}.`,
         ).join(" "),
       ),
+      ifDrawn(DEFINITIONS.withoutAgent.term.en, (one) => size(one.worstDefaultWithoutAgent.amount), AGENT_PREMISE),
       [
         "Expected loss",
         expectedLoss === 0 ? "on no path" : lossText(expectedLoss),

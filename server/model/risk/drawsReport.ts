@@ -7,14 +7,18 @@ import type { DealPolicy } from "../deal/types.ts";
 import { assetsOf, decimalOf } from "../dealFigures.ts";
 import { amountOf } from "../dealFile.ts";
 import { rateOf } from "../yields.ts";
+import { openWithoutAgent } from "./agent.ts";
 import { agreedDatesOf, caseOf } from "./cases.ts";
 import { leadCourse } from "./course.ts";
 import { economyOf } from "./economy.ts";
 import { totalOf } from "./lettings.ts";
 import { findWorstState, lossOf } from "./measures.ts";
+import { runPath } from "./path.ts";
 import type { CreditReport } from "./reportData.ts";
+import type { Run as Path } from "./run.ts";
 import { lowestTestOf } from "./sensitivity.ts";
 import { sizerOf } from "./sizing.ts";
+import type { Start } from "./start.ts";
 import { defaultsOf } from "./worstDefault.ts";
 
 // The figures of a deal with draws. Each delivery is run and sized alone, as its facility would be, so none supports
@@ -67,8 +71,11 @@ function sumDraws(drawn: DrawnDeal, policy: DealPolicy, lateMonths: number, runs
     return { on, isDrawn: run !== undefined, principal, commitmentFee, ...run?.figures, ...sizes[index], ...kept };
   });
   const months = poolMonths(runs.filter((run) => run !== undefined));
-  const { losses, worst } = sumLosses(runs);
-  const planned = sumLosses(plan.filter((_, index) => runs[index])).worst;
+  const findWorst = (key: "withAgent" | "withoutAgent") => {
+    const { worst } = sumLosses(runs.map((run) => run?.[key]));
+    const planned = sumLosses(plan.map((run, index) => runs[index] && run?.[key])).worst;
+    return worst.amount < planned.amount ? { ...planned, isAsPlanned: true } : worst;
+  };
   return {
     deliveries: rows,
     drawn: totalOf(rows.map((row) => (row.isDrawn ? row.principal : 0))),
@@ -79,9 +86,10 @@ function sumDraws(drawn: DrawnDeal, policy: DealPolicy, lateMonths: number, runs
     commitmentFee: totalOf(rows.map((row) => row.commitmentFee)),
     yieldOnDrawn: computeYield(flows),
     yieldOnCommitted: computeYield([...flows, ...parked]),
-    worstDefault: worst.amount < planned.amount ? { ...planned, isAsPlanned: true } : worst,
+    worstDefault: findWorst("withAgent"),
+    worstDefaultWithoutAgent: findWorst("withoutAgent"),
     months,
-    losses,
+    losses: sumLosses(runs.map((run) => run?.withAgent)).losses,
   };
 }
 
@@ -96,7 +104,7 @@ export function averageExpectedLoss(reports: readonly CreditReport[]): number {
  * The loss if all rent stops in a month, on the draws that have been made by its end. A draw whose leases have ended by
  * then still loses what it does with all rent paid.
  */
-function sumLosses(runs: Runs) {
+function sumLosses(runs: readonly (Run["withAgent"] | undefined)[]) {
   const sumEnded = (month: string) =>
     totalOf(runs.map((run) => (run && run.losses.at(-1)!.on.slice(0, 7) < month ? run.paidLoss : 0)));
   const losses = groupByMonth(runs.flatMap((run) => run?.losses ?? [])).map(([month, own]) => ({
@@ -140,16 +148,26 @@ function runDraw({ start, size, months, testedMonths }: NonNullable<ReturnType<t
     ...dates.map((date) => ({ at: noonOf(date.on), amount: date.classes[place]!.flow })),
   ]);
   const agreed = agreedDatesOf(start);
-  const { debt, debtLosses } = defaultsOf(start, course);
+  const withAgent = listLosses(start, path);
+  const unaided = openWithoutAgent(start);
+  const withoutAgent = listLosses(unaided, runPath(unaided, leadCourse(unaided)));
+  const gain = totalOf(flows.map(({ amount }) => amount));
+  const cover = lowestTestOf(deal, agreed)?.ratio ?? null;
+  const figures = { months, cover, worstLoss: withAgent.worstLoss, worstState: findWorstState(path), gain } as const;
+  return { figures, size: size(), flows, agreed, withAgent, withoutAgent, testedMonths };
+}
+
+/** What a draw's debt loses if all rent stops in each month, and on the `paid` path. */
+function listLosses(start: Start, paid: Path) {
+  const [unit, startAt] = [Number(amountOf(start.deal, "1")), noonOf(start.deal.startOn)];
+  const seniors = start.stakes.slice(0, -1);
+  const { debt, debtLosses } = defaultsOf(start, paid.course);
   const losses = debtLosses.map((loss, month) => ({
     on: dayOf(later(startAt, month)),
     amount: (loss * totalOf(seniors)) / unit,
   }));
-  const paidLoss = totalOf(seniors.map((stake, place) => stake * lossOf(path, place))) / unit;
-  const gain = totalOf(flows.map(({ amount }) => amount));
-  const cover = lowestTestOf(deal, agreed)?.ratio ?? null;
-  const figures = { months, cover, worstLoss: debt.loss, worstState: findWorstState(path), gain } as const;
-  return { figures, size: size(), flows, agreed, losses, paidLoss, testedMonths };
+  const paidLoss = totalOf(seniors.map((stake, place) => stake * lossOf(paid, place))) / unit;
+  return { worstLoss: debt.loss, losses, paidLoss };
 }
 
 /**

@@ -1,3 +1,4 @@
+import { voidAuctions } from "../collateral.ts";
 import { areSeniorsWhole } from "../facility.ts";
 import { isLet } from "./lettings.ts";
 import type { Run } from "./run.ts";
@@ -13,6 +14,7 @@ export function enforceByPolicy(run: Run, moment: Moment): void {
   if (months === undefined || run.saleMonth !== undefined || areSeniorsWhole(facility)) return;
   if (facility.state !== "Enforcement" && !hasRentFailed(run, moment)) return;
   facility.state = "Enforcement";
+  voidAuctions(facility);
   run.saleMonth = moment.month + months;
 }
 

@@ -8,6 +8,7 @@ import {
   declareLtv,
   declareMaturityDefault,
 } from "../triggers.ts";
+import { accelerateBefore, planAcceleration } from "./agent.ts";
 import { chargeBills, NO_BILLS, spareOf, type DateBills } from "./bills.ts";
 import type { Course } from "./course.ts";
 import { distributeByRank } from "./equalRanks.ts";
@@ -56,10 +57,16 @@ export function advance(run: Run, untilMonth: number, onDate?: DateListener): Ru
     enforceByPolicy(run, moment);
     if (facility.state !== state) noteState(run, moment.at);
     if (moment.kind === "date" && isOver(run)) run.place = start.moments.length;
+    const untilAt = start.moments[run.place]?.at ?? moment.at;
+    const acceleratedAt = accelerateBefore(run, untilAt);
+    if (acceleratedAt !== undefined) {
+      noteState(run, acceleratedAt);
+      enforceByPolicy(run, moment);
+    }
     if (run.saleMonth !== undefined) {
       if (moment.kind === "invoice" && moment.month >= run.saleMonth) sellLots(run, moment.month);
     } else if (facility.state === "Enforcement" || model.isPurchase(facility))
-      auctionLots(run, moment, start.moments[run.place]?.at ?? moment.at);
+      auctionLots(run, moment.month, acceleratedAt ?? moment.at, untilAt);
   }
   return run;
 }
@@ -81,6 +88,7 @@ function payDate(run: Run, moment: DateMoment, onDate: DateListener | undefined)
   onDate?.(facility, date, moment.nowAt, valueOf(run, moment), { ...moment, ...bills });
   if (model.areSeniorsWhole(facility)) windUp(run, moment, moment.worths);
   else testValue(run, moment);
+  if (isAcceleratable(run)) planAcceleration(run, moment, valueOf(run, moment));
 }
 
 /** The debt service cover after a date on which debt service was due. */
@@ -124,7 +132,8 @@ function valueOf(run: Run, { at, month, worths }: DateMoment): number {
 function testValue(run: Run, moment: DateMoment): void {
   const { facility, start } = run;
   const { maxLtvBps } = start.deal.covenants;
-  if (maxLtvBps === 0 || (facility.state !== "Performing" && facility.state !== "CashTrap")) return;
+  const isTested = facility.state === "Performing" || facility.state === "CashTrap" || isAcceleratable(run);
+  if (maxLtvBps === 0 || !isTested) return;
   const value = valueOf(run, moment);
   if (facility.breaches.ltvAt > 0n) {
     if (!cureLtv(facility, moment.nowAt, units(value))) declareAmortisation(facility, moment.nowAt, "Ltv", "");
@@ -137,8 +146,15 @@ function testValue(run: Run, moment: DateMoment): void {
   if (Number(debt) * 10_100 > maxLtvBps * value) declareLtv(facility, moment.nowAt, units(value));
 }
 
-function noteState({ facility, happenings }: Run, at: number): void {
+/** In early amortisation, only the agent's right to accelerate a loan depends on the covenants. */
+function isAcceleratable({ facility, start }: Run): boolean {
+  return facility.state === "EarlyAmortisation" && !model.isPurchase(facility) && start.agentSec < Infinity;
+}
+
+function noteState({ facility, happenings, offersAt }: Run, at: number): void {
   const { state } = facility;
+  // Enforcement voids all offers, so the agent begins anew.
+  if (state === "Enforcement") offersAt.clear();
   if (state !== "CashTrap" && state !== "EarlyAmortisation" && state !== "Enforcement") return;
   if (!model.areSeniorsWhole(facility) && !happenings.some(({ kind }) => kind === state))
     happenings.push({ kind: state, at, amount: 0 });

@@ -9,6 +9,7 @@ import type { ReadingRules } from "../deal/reading.ts";
 import { readWritten } from "../deal/resolve.ts";
 import type { DealPolicy } from "../deal/types.ts";
 import { amountOf, type Deal } from "../dealFile.ts";
+import { openWithoutAgent } from "./agent.ts";
 import { agreedDatesOf, caseOf, onSchedule, termCountOf } from "./cases.ts";
 import { collateralOf } from "./collateral.ts";
 import { calmCourse, leadCourse, type Course } from "./course.ts";
@@ -62,8 +63,9 @@ export function creditReport(written: Deal, options: ReportOptions = {}): Credit
     name,
     amount: Number(target),
   }));
-  const runs = stressesOf(start).map((stress) => scenarioOf(start, stress, unit));
-  const { losses, enforced, ...shares } = sampleOf(start, paths, seed);
+  const unaided = openWithoutAgent(start);
+  const runs = stressesOf(start).map((stress) => scenarioOf(start, stress, unit, unaided));
+  const { losses, forced, ...shares } = sampleOf(start, paths, seed);
   const unlinked = sampleOf(start, paths, seed, 0);
   const breakEvens = breakEvensOf(start);
   const yieldToWorst = yieldToWorstOf(deal);
@@ -114,6 +116,7 @@ export function creditReport(written: Deal, options: ReportOptions = {}): Credit
     ...(sizing && { sizing }),
     sensitivity: sensitivityOf(start, isFeeDerived),
     worstDefault: { ...defaults.debt, lossAtHalfResale: halved.debt.loss },
+    withoutAgent: computeLosses(unaided, start, seed, { losses, forced }),
     outlook: outlookOf(scheduled, unit),
     keyFigures: keyFiguresOf(start, sizing, defaults),
     assumptions: casesWithout(deal, file, rules),
@@ -123,7 +126,7 @@ export function creditReport(written: Deal, options: ReportOptions = {}): Credit
         policy: usual,
         ...(sizer && { sizing: sizer.size(usual) }),
         ...(gapSizer && { sizingOnPayingMonths: gapSizer.size(usual) }),
-        ...contractLossesOf(start, seed, { losses, enforced }, defaults),
+        ...contractLossesOf(start, seed, { losses, forced }, defaults),
       },
     }),
     ...(gap && {
@@ -160,25 +163,31 @@ function unscaledOf(deal: Deal): Start | undefined {
   return economyOf({ ...deal, classes });
 }
 
-/** The tranches' losses if the contracts' auction replaces the lender's sale. Only an enforced path can differ. */
-function contractLossesOf(
-  start: Start,
-  seed: string,
-  { losses, enforced }: Pick<ReturnType<typeof sampleOf>, "losses" | "enforced">,
-  defaults: ReturnType<typeof defaultsOf>,
-) {
+type Sample = Pick<ReturnType<typeof sampleOf>, "losses" | "forced">;
+
+/** The senior tranches' losses if the contracts' auction replaces the lender's sale. */
+function contractLossesOf(start: Start, seed: string, sample: Sample, defaults: ReturnType<typeof defaultsOf>) {
   const { salePriceBps, saleMonths } = start.deal.policy!;
-  const seniors = losses.slice(0, -1).map((own) => own.slice());
   if ((salePriceBps ?? saleMonths) === undefined)
-    return { worstDefault: defaults.debt, expectedLosses: seniors.map(meanOf) };
-  const usual = economyOf({ ...start.deal, policy: {} });
-  const pathOf = randomPaths(usual, seed);
+    return { worstDefault: defaults.debt, expectedLosses: sample.losses.slice(0, -1).map(meanOf) };
+  const { worstDefault, classes } = computeLosses(economyOf({ ...start.deal, policy: {} }), start, seed, sample);
+  return { worstDefault, expectedLosses: classes.slice(0, -1).map(({ expectedLoss }) => expectedLoss) };
+}
+
+/** The losses of a deal whose lots are sold in an `other` way. Only the paths with a forced sale are run again. */
+function computeLosses(other: Start, start: Start, seed: string, { losses, forced }: Sample) {
+  const changed = losses.map((own) => own.slice());
+  const pathOf = randomPaths(other, seed);
   // A late sale lengthens the paths, which gives all of them other random numbers.
-  for (const number of usual.endsAt.length === start.endsAt.length ? enforced : losses[0]!.keys()) {
+  for (const number of other.endsAt.length === start.endsAt.length ? forced : losses[0]!.keys()) {
     const path = pathOf(number);
-    seniors.forEach((own, index) => (own[number] = lossOf(path, index)));
+    changed.forEach((own, index) => (own[number] = lossOf(path, index)));
   }
-  return { worstDefault: defaultsOf(usual, leadCourse(usual)).debt, expectedLosses: seniors.map(meanOf) };
+  const { debt, classes } = defaultsOf(other, leadCourse(other));
+  return {
+    worstDefault: debt,
+    classes: classes.map((worstDefault, index) => ({ expectedLoss: meanOf(changed[index]!), worstDefault })),
+  };
 }
 
 function casesWithout(deal: Deal, file: unknown, rules?: ReadingRules): CreditReport["assumptions"] {
@@ -241,8 +250,9 @@ function outlookOf(scheduled: Start, unit: number): CreditReport["outlook"] {
   });
 }
 
-function scenarioOf(start: Start, { name, title, premise, course }: Stress, unit: number) {
+function scenarioOf(start: Start, { name, title, premise, course }: Stress, unit: number, unaided: Start) {
   const { path, dates } = caseOf(start, course);
+  const unaidedPath = path.hasAgentActed || path.saleMonth !== undefined ? runPath(unaided, course) : path;
   const ranked = (
     key: "cover" | "rentCover" | "loanToValue",
     sign: number,
@@ -272,6 +282,7 @@ function scenarioOf(start: Start, { name, title, premise, course }: Stress, unit
         loss: lossOf(path, index),
       };
     }),
+    lossesWithoutAgent: start.stakes.map((_, index) => lossOf(unaidedPath, index)),
     lowestRentCover: ranked("rentCover", 1),
     lowestRealCover: lowestTestOf(start.deal, dates),
     dates,
@@ -284,17 +295,17 @@ function scenarioOf(start: Start, { name, title, premise, course }: Stress, unit
 function sampleOf(start: Start, count: number, seed: string, correlationBps?: number) {
   const losses = start.facility.classes.map(() => new Float64Array(count));
   const seen = { CashTrap: 0, EarlyAmortisation: 0, Enforcement: 0 };
-  const enforced: number[] = [];
+  const forced: number[] = [];
   const pathOf = randomPaths(start, seed, correlationBps);
   for (let number = 0; number < count; number++) {
     const path = pathOf(number);
     losses.forEach((own, index) => (own[number] = lossOf(path, index)));
     for (const state of STATES) seen[state] += Number(hasHappened(path, state));
-    if (hasHappened(path, "Enforcement")) enforced.push(number);
+    if (path.hasAgentActed || hasHappened(path, "Enforcement")) forced.push(number);
   }
   return {
     losses,
-    enforced,
+    forced,
     trappedShare: seen.CashTrap / count,
     amortisedShare: seen.EarlyAmortisation / count,
     enforcedShare: seen.Enforcement / count,

@@ -85,6 +85,7 @@ export function reportBooklet(
         fundsTable(deal, report),
         cashTable(deal, report, mark),
         collateralTable(report),
+        compareAgentLosses(report),
         ...(points.length === 0 ? [] : [{ title: "Points to note", widths: [1], rows: points }]),
       ],
       [
@@ -259,6 +260,21 @@ function classTable(deal: Deal, report: CreditReport, mark: Mark): BookletTable 
   };
 }
 
+function compareAgentLosses(report: CreditReport): BookletTable {
+  const names = [term("expectedLoss"), term("worstDefault")];
+  return {
+    title: "Losses with and without a security agent",
+    widths: [1, 1, 1, 1.4, 1],
+    isFigure,
+    heads: ["Tranche", ...names.flatMap((name) => [name, "Without"])],
+    rows: classesOf(report).map(({ name, expectedLoss, worstDefault }, index) => {
+      const without = report.withoutAgent.classes[index]!;
+      const worst = [worstDefault, without.worstDefault].map(({ loss }) => lossText(loss));
+      return [className(name), sampled(expectedLoss), sampled(without.expectedLoss), ...worst];
+    }),
+  };
+}
+
 /** A yearly default rate says nothing about a single lessee, which pays all or nothing. */
 function breakEvenTable(deal: Deal, report: CreditReport): BookletTable {
   const names = isPool(deal) ? (["breakEvenRentFall", "breakEvenDefault"] as const) : (["breakEvenRentFall"] as const);
@@ -295,6 +311,7 @@ function scenarioTable(report: CreditReport): BookletTable {
         : [row(term("operatorMargin"), ({ operator }) => thousands(operator!.fee - operator!.costs))]),
       ...classesOf(report).flatMap(({ name }, index) => [
         row(`${className(name)}: loss`, (one) => lossText(one.classes[index]!.loss)),
+        row(`${className(name)}: loss without an agent`, (one) => lossText(one.lossesWithoutAgent[index]!)),
         row(`${className(name)}: yield`, (one) => percentOf(one.classes[index]!.yield)),
         row(`${className(name)}: average life`, (one) => life(one.classes[index]!)),
       ]),

@@ -35,6 +35,11 @@ export interface CreditReport {
   sensitivity: Sensitivity;
   /** Of all senior tranches together. */
   worstDefault: WorstDefault & { lossAtHalfResale: number; sale: Sale | null };
+  /** Every other figure assumes a security agent that acts in time. These losses, by class, have none. */
+  withoutAgent: {
+    worstDefault: WorstDefault & { sale: Sale | null };
+    classes: { expectedLoss: number; worstDefault: WorstDefault }[];
+  };
   /** Debt and hardware on the first day and on each date of the agreed schedule. */
   outlook: { on: string; debt: number; hardware: number; straightLine: number }[];
   keyFigures: KeyFigures;
@@ -273,6 +278,8 @@ export interface ScenarioReport {
   /** What the operator gets and spends for running the lots. Null if the deal has no budget. */
   operator: { fee: number; costs: number } | null;
   classes: ClassFigures[];
+  /** By class. */
+  lossesWithoutAgent: number[];
   /** The lowest `rentCover`, which the papers show as the covenant's cover. */
   lowestRentCover: { ratio: number; on: string } | null;
   /** After the real bills; `lowestCover` is the covenant's. */

@@ -31,6 +31,12 @@ export interface Run {
   isUncovered: boolean;
   /** The month at whose end a lender with its own time to a sale sells the lots; undefined before a default. */
   saleMonth: number | undefined;
+  /** By lot: when the security agent makes its next offer. */
+  readonly offersAt: Map<string, number>;
+  /** When it accelerates the loan, and the last appraisal before that. */
+  acceleration: { readonly at: number; readonly valueAssets: bigint } | undefined;
+  /** Until it has, the path is the same as without it. */
+  hasAgentActed: boolean;
 }
 
 interface LotMonth {
@@ -57,7 +63,16 @@ export interface Tenancy {
 /** A turn in the life of a lot, or the first time that the facility is in a state while it has senior debt. */
 export interface Happening {
   readonly kind:
-    "relet" | "bought" | "declined" | "sold" | "released" | "CashTrap" | "EarlyAmortisation" | "Enforcement";
+    | "relet"
+    | "offered"
+    | "accelerated"
+    | "bought"
+    | "declined"
+    | "sold"
+    | "released"
+    | "CashTrap"
+    | "EarlyAmortisation"
+    | "Enforcement";
   readonly at: number;
   readonly amount: number;
 }
@@ -88,6 +103,9 @@ export function openRun(start: Start, course: Course, from?: Run): Run {
     isShort,
     isUncovered: from?.isUncovered ?? false,
     saleMonth: from?.saleMonth,
+    offersAt: new Map(from?.offersAt),
+    acceleration: from?.acceleration,
+    hasAgentActed: from?.hasAgentActed ?? false,
   };
 }
 

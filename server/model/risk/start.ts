@@ -9,6 +9,7 @@ import { gradedLesseesOf } from "../deal/defaultRates.ts";
 import { amountOf, drawsOf, rentOf, type Deal, type DealLease } from "../dealFile.ts";
 import { calendarOf, facilityTermsOf, later, paymentAtOf, RUN_LAG_SEC } from "../dealTerms.ts";
 import * as model from "../facility.ts";
+import { AGENT_SEC } from "../securityAgent.ts";
 import { creditsOf, curveBpsOf, netShareOf, optionOf, strikeOf, worthsOf, type LotWorth } from "./value.ts";
 
 /** A deal when its facility starts performing, with the tables that all its paths share. */
@@ -22,6 +23,8 @@ export interface Start {
   readonly firstMonth: number;
   /** Whether the real bills come out of the rent, or only the fees. */
   readonly paysBills: boolean;
+  /** How long the security agent takes to act on a cause; `Infinity` if there is none. */
+  readonly agentSec: number;
   readonly equalRanks: readonly number[][];
   /** By tranche: the balloon of its schedule, before a balance or a prepayment scales that. */
   readonly balloonsAssets: readonly bigint[];
@@ -147,6 +150,7 @@ export function openDeal(deal: Deal, fees: Deal["fees"], knownMoments?: readonly
     fundedAt,
     firstMonth: 0,
     paysBills: false,
+    agentSec: AGENT_SEC,
     equalRanks: equalRanksOf(deal),
     balloonsAssets: deal.classes.map((one, index) => {
       const { schedule, raisedAssets } = facility.classes[index]!;

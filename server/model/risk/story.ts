@@ -18,6 +18,14 @@ const SENTENCES: Record<Happening["kind"], (month: string, amount: string) => Bi
     en: `Missed payments lead to enforcement in ${month}.`,
     ja: `支払いの遅延により、${month}に担保権の実行が始まります。`,
   }),
+  accelerated: (month) => ({
+    en: `The security agent accelerates the loan in ${month}, which starts enforcement.`,
+    ja: `${month}に担保エージェントが期限の利益を喪失させ、担保権の実行が始まります。`,
+  }),
+  offered: (month) => ({
+    en: `The security agent offers idle lots for sale by ${month}.`,
+    ja: `${month}までに担保エージェントが遊休ロットを売りに出します。`,
+  }),
   relet: (month) => ({
     en: `A new lessee is found in ${month}.`,
     ja: `${month}に新しいリース先が見つかります。`,
@@ -48,7 +56,9 @@ export function storyOf(
   dates: readonly DateReport[],
   unit: number,
 ): Bilingual {
-  const turns = [...new Set(path.happenings.map(({ kind }) => kind))].map((kind) => {
+  const kinds = new Set(path.happenings.map(({ kind }) => kind));
+  if (kinds.has("accelerated")) kinds.delete("Enforcement");
+  const turns = [...kinds].map((kind) => {
     const own = path.happenings.filter((one) => one.kind === kind);
     const on = dayText(Math.max(...own.map(({ at }) => at)));
     const amount = wholeText(totalOf(own.map((one) => one.amount)) / unit, deal.currency?.code);

@@ -1,6 +1,7 @@
 import { VENDOR_TIE_WORDS } from "../../wording/papers/vendorTies.ts";
 import { gradeName } from "../../wording/ratingScale.ts";
 import { counted } from "../../protocol/plural.ts";
+import { DAY_SEC } from "../../protocol/seconds.ts";
 import { coverLimitText } from "../../wording/ratios.ts";
 import { uncountedBalloonOf } from "../deal/balloon.ts";
 import { gradedLesseesOf } from "../deal/defaultRates.ts";
@@ -8,6 +9,7 @@ import { statedExitOf } from "../deal/leases.ts";
 import { vendorTieLines } from "../deal/vendorTies.ts";
 import { amountOf, periodCountOf, type Deal, type DealLease } from "../dealFile.ts";
 import { paymentAtOf } from "../dealTerms.ts";
+import { AGENT_SEC } from "../securityAgent.ts";
 import { isForeign, pathParameters } from "./course.ts";
 import { dayText, shareText, signOf, wholeText } from "./figureWords.ts";
 import { assumedSubjectsOf, PLACES, type Mark } from "./marks.ts";
@@ -213,9 +215,13 @@ export function assumptionRows(deal: Deal, { salePrice, saleMonths }: Policy): s
         ? "Rackbond's smart contracts enforce once interest is missed, principal is half a year behind, or a tranche is unpaid at maturity. They then hold an auction. A reserve that pays the interest delays the sale, while the hardware ages."
         : `The lender enforces at the end of the first month that no lessee pays for, or on the first date that lacks rent after one lessee's default or after the last lease. It also enforces whenever Rackbond's smart contracts would. It sells the lots ${counted(saleMonths, "month")} later, and gets the proceeds on the next payment date. Bills and interest run on until then.`,
     ],
+    [
+      "Security agent",
+      `It is honest, and acts ${AGENT_SEC / DAY_SEC} days after each cause, including its public delay. ${deal.ownership === "purchase" ? "It offers a lot whose lease is over while debt is owed, unless a new lessee is coming." : "It accelerates the loan once a low cover or a high loan to value has outlasted its cure period."} It lowers an auction's floor to the market, but holds it while a listed lease's rent is worth more than the hardware loses.`,
+    ],
     deal.ownership === "purchase" && [
       "End",
-      "The lots are auctioned for the tranches. The report assumes a second bidder: an operator that bids alone can wait for a lower price.",
+      "The lots are auctioned for the tranches, without the agent. The report assumes a second bidder: an operator that bids alone can wait for a lower price.",
     ],
     deal.ownership === "loan" && [
       "End",

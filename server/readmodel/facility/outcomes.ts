@@ -65,11 +65,15 @@ async function outcomesOf(view: InView, contracts: Contracts, stored: Stored): P
   if (!isStarted && (facility.listedLotIds.length === 0 || head.time >= BigInt(facility.firstPaymentAt))) return none;
 
   const facts = { contracts, facility, unpaid, meters: pastMetersOf(view, lastEpoch), nowAt: head.time };
-  const books = replayFor(facility)(events).facility;
+  const openBooks = () => {
+    const replayed = replayFor(facility)(events).facility;
+    return { ...replayed, terms: { ...replayed.terms, lacksAgentPowers: !facility.hasAgentPowers } };
+  };
+  const books = openBooks();
   const { settings } = events[0]!.args as EventArgs<"facilities", "FacilityCreated">;
   const paidAssets = paidToEquity(books);
   const lateAt = max(head.time, BigInt(facility.raiseUntilAt));
-  const late = facility.state === "Raising" ? replayFor(facility)(events).facility : undefined;
+  const late = facility.state === "Raising" ? openBooks() : undefined;
   if (!isStarted) {
     const limits = await limitsOf(facts, books, BigInt(settings.advanceBps));
     startNow(books, limits, head.time);
@@ -144,7 +148,7 @@ async function limitsOf({ contracts, facility }: RentFacts, books: model.Facilit
 
 /** Adds a lot's lessee, its open invoices and an estimate of its metered rent. */
 async function withAllRent(facts: RentFacts, leases: Lease[], lot: ReadLot): Promise<ReadLot & LeavableLot> {
-  const { contracts, unpaid, nowAt } = facts;
+  const { contracts, facility, unpaid, nowAt } = facts;
   const { letting, leaseId } = lot;
   if (letting === undefined) return lot;
   const lease = leases.find((one) => one.leaseId === String(leaseId));
@@ -158,5 +162,7 @@ async function withAllRent(facts: RentFacts, leases: Lease[], lot: ReadLot): Pro
     lessee: lease?.lessee ?? (await contracts.leases.standing(leaseId)).lessee,
     rents: [...invoiced, ...leaseRents(letting, nowAt, assumedAssets)],
     assumedAssets,
+    isListed:
+      facility.hasAgentPowers && (await contracts.facility(facility.address).listedLeaseOf(lot.lotId)) === leaseId,
   };
 }

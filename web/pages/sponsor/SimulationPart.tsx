@@ -120,6 +120,15 @@ function Report({ report }: { report: CreditReport }) {
       isFigure: true,
       cell: (one: ClassRisk) => cellOf(key, key === "worstDefault" ? one[key].loss : one[key]),
     })),
+    {
+      key: "withoutAgent",
+      title: DEFINITIONS.withoutAgent.term[language],
+      isFigure: true,
+      cell: ({ name }) => {
+        const index = report.classes.findIndex((one) => one.name === name);
+        return cellOf("worstDefault", report.withoutAgent.classes[index]!.worstDefault.loss);
+      },
+    },
   ];
   return (
     <Stack mb="md" data-testid="report">
@@ -170,11 +179,13 @@ function Report({ report }: { report: CreditReport }) {
         ))}
       </SimpleGrid>
       <Fold title={words.definitions}>
-        {(["largestDebt", "realCover", "cover", "loanToValue", ...CLASS_FIGURES] as const).map((key) => (
-          <Text key={key} size="sm" mt="xs">
-            <b>{DEFINITIONS[key].term[language]}:</b> {say(DEFINITIONS[key].text[language])}
-          </Text>
-        ))}
+        {(["largestDebt", "realCover", "cover", "loanToValue", ...CLASS_FIGURES, "withoutAgent"] as const).map(
+          (key) => (
+            <Text key={key} size="sm" mt="xs">
+              <b>{DEFINITIONS[key].term[language]}:</b> {say(DEFINITIONS[key].text[language])}
+            </Text>
+          ),
+        )}
       </Fold>
     </Stack>
   );

@@ -39,7 +39,7 @@ export const lendWords = inBoth({
     depositsWithYours: "All deposits, with yours",
     eachLoses: "Each lender's loss",
     assumes:
-      "This assumes that the GPUs sell at 65% of their depreciated cost 90 days after enforcement, and that somebody independent bids for the shares. It can be worse.",
+      "This assumes that the GPUs sell at 65% of their depreciated cost, at the latest 90 days after enforcement, and that somebody independent bids for the shares. It can be worse.",
     notKnown: "This loss is not known",
     notKnownHint: "It needs a valid share value and the facility's scenario of a default.",
   },
@@ -78,7 +78,7 @@ export const lendWords = inBoth({
     depositsWithYours: "預入総額（今回の預入を含む）",
     eachLoses: "各貸し手の損失率",
     assumes:
-      "担保権実行の90日後にGPUを減価償却後の価額の65%で売却し、持分に独立した入札者がいる想定です。実際の損失はさらに大きくなることがあります。",
+      "担保権実行の90日後までにGPUを減価償却後の価額の65%で売却し、持分に独立した入札者がいる想定です。実際の損失はさらに大きくなることがあります。",
     notKnown: "この損失率は不明です",
     notKnownHint: "計算には、有効な評価単価と案件の債務不履行シナリオが必要です。",
   },

@@ -34,7 +34,8 @@ export function CoverSection(shown: Shown) {
   const otherExit = useEarlyExit(facts.facility);
   const [title, risk = otherExit] = headingOf(shown);
   const delay = monthsBetween(cover[0]!.at, BigInt(outcomes!.forcedSale!.soldAt));
-  const assumed = words.saleAssumed(delay, Number(SALE_SEC / DAY_SEC), percent(PREMISES.Default.bid * 10_000));
+  const dayCount = facts.facility.hasAgentPowers ? undefined : Number(SALE_SEC / DAY_SEC);
+  const assumed = words.saleAssumed(delay, dayCount, percent(PREMISES.Default.bid * 10_000));
   const labels = { bookAssets: words.book, debtAssets: debtName, saleAssets: words.saleLine };
   const rest = leases.slice(MAX_BAR_COUNT);
   return (

@@ -73,8 +73,8 @@ export const backingWords = inBoth({
       `The rent is committed for ${counted(rent, "month")}, but the debt runs for ${debt}`,
     mayLeave: (isFree: boolean, part: string) =>
       `The lessee may leave ${isFree ? "without a fee" : "for a fee"} while ${part} of today’s debt is still owed.`,
-    saleAssumed: (count: number, dayCount: number, part: string) =>
-      `A forced sale is assumed to end ${counted(count, "month")} after all rent stops (${counted(dayCount, "day")} after enforcement), and to bring ${part} of the depreciated cost at that time.`,
+    saleAssumed: (count: number, dayCount: number | undefined, part: string) =>
+      `A forced sale is assumed to end ${counted(count, "month")} after all rent stops (${dayCount === undefined ? "if the security agent acts in time" : `${counted(dayCount, "day")} after enforcement`}), and to bring ${part} of the depreciated cost at that time.`,
     asTable: "Show as a table",
     asChart: "Show as a chart",
     date: "Date",
@@ -232,7 +232,7 @@ export const backingWords = inBoth({
     mayLeave: (isFree, part) =>
       `現在の債務の${part}が残る時点で、リース先は解約金${isFree ? "なしで" : "を支払って"}解約できます。`,
     saleAssumed: (count, dayCount, part) =>
-      `強制売却はすべての賃料の停止から${count}か月後（担保権実行の${dayCount}日後）に完了し、その時点の減価償却後の価額の${part}を回収すると想定しています。`,
+      `強制売却はすべての賃料の停止から${count}か月後（${dayCount === undefined ? "担保エージェントが適時に対応する場合" : `担保権実行の${dayCount}日後`}）に完了し、その時点の減価償却後の価額の${part}を回収すると想定しています。`,
     asTable: "表で表示",
     asChart: "グラフで表示",
     date: "日付",

@@ -21,7 +21,9 @@ export function useSaleText({ facility, language }: Facts, stops: readonly Stop[
     const { kind, bps } = saleIn(scenario, facility, pool.optionCount);
     const sale = stops.find((stop) => stop.scenario === scenario)?.sale;
     if (kind === "returned" || sale === null) return kind === "returned" ? words.returned : words.noSale;
-    return words[kind](percentText(bps, language, bps % 100 === 0 ? 0 : 1)) + (sale?.isForced ? words.delay : "");
+    // A security agent can sell before an enforcement, or keep a lot beyond it.
+    const delay = sale?.isForced && !facility.hasAgentPowers ? words.delay : "";
+    return words[kind](percentText(bps, language, bps % 100 === 0 ? 0 : 1)) + delay;
   };
 }
 
@@ -56,6 +58,7 @@ export function Assumptions({ facts, of }: { facts: Facts; of: FacilityClass }) 
         })}
       </Figures>
       <Text mt="md">{results.Default === undefined ? words.noOutcomes : words.assumed}</Text>
+      {results.Default !== undefined && facility.hasAgentPowers && <Text mt="md">{words.agentAssumed}</Text>}
     </Section>
   );
 }

@@ -1,10 +1,12 @@
 import { SALE_SEC } from "../../../../server/model/premises.ts";
+import { AGENT_SEC } from "../../../../server/model/securityAgent.ts";
 import { counted } from "../../../../server/protocol/plural.ts";
 import { DAY_SEC } from "../../../../server/protocol/units.ts";
 import { DOWNTURN } from "../../../../server/wording/lossWords.ts";
 import { inBoth } from "../../../language.tsx";
 
 const DAYS = SALE_SEC / DAY_SEC;
+const AGENT_DAYS = BigInt(AGENT_SEC) / DAY_SEC;
 
 /** Texts of the capital stack, its scenarios and the main risk. */
 export const offerWords = inBoth({
@@ -76,6 +78,7 @@ export const offerWords = inBoth({
     back: (times: string) => `You get ${times} the price back`,
     unpaid: (amount: string) => `${amount} is never paid`,
     assumed: `A defaulting lessee stops paying today, and its deposit and prepaid rent are not counted. A running raise is taken to end today; if it ends later, a forced sale comes later too, and brings less. Enforcement begins on a payment date, and the GPUs sell ${DAYS} days later, for a part of their depreciated cost then. The credit report takes the worst month instead, but sells as soon as an auction meets the bid, so its loss can be lower. Metered use stays as it is now, no lessee leaves early unless the scenario says so, no lot is leased again, and the operator bears any bills above its fee. The chances of default are assumptions, not fitted to data. Of the lease's grade and the rater's, the worse counts.`,
+    agentAssumed: `An honest security agent is assumed to act within ${AGENT_DAYS} days. It sells a purchase's idle lot ${DAYS} days after its lease ends, accelerates a loan whose cover stays too low, and keeps a lot until its lease ends while the listed rent is worth more than the GPUs lose. Without an agent the loss can be larger; the credit report gives both.`,
     noOutcomes: "The scenarios cannot be computed for this tranche now. You can lose all that you pay.",
   },
   ja: {
@@ -143,6 +146,7 @@ export const offerWords = inBoth({
     back: (times) => `回収額は購入額の${times}`,
     unpaid: (amount) => `${amount}が回収不能`,
     assumed: `債務不履行のリース先は本日から支払いを停止し、そのリース保証金と前払賃料は算入しません。募集中の案件は本日募集を終えるものとします。終了が遅れると強制売却も遅れ、売却額は下がります。担保権の実行は分配日に始まり、GPUはその${DAYS}日後に、その時点の減価償却後の価額を基準に売却します。審査報告書は最悪の月の債務不履行を想定しますが、競売が入札額に達し次第売却するため、損失がこれより小さい場合があります。従量リースの利用は現状のままとし、解約のシナリオ以外では中途解約はなく、別のリース先へのリースもないものとします。運営報酬を超える運営実費はGPU事業者の負担とします。債務不履行の確率は仮定であり、実績に基づくものではありません。格付けは、契約上のものと格付け担当者によるもののうち低い方を用います。`,
+    agentAssumed: `誠実な担保エージェントが${AGENT_DAYS}日以内に対応すると想定しています。買取案件の遊休ロットはリース終了の${DAYS}日後に売却し、DSCRの低い状態が続く融資は期限の利益を喪失させます。対象リースの賃料がGPUの減価を上回るロットは、リース終了まで売却しません。担保エージェントが対応しなければ、損失はさらに大きくなることがあります。審査報告書には両方の損失を示します。`,
     noOutcomes: "このトランシェのシナリオは現在計算できません。購入額の全額を失うおそれがあります。",
   },
 });
