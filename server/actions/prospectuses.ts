@@ -4,7 +4,12 @@ import { Value } from "typebox/value";
 import { demand } from "../protocol/refusal.ts";
 import { isContractCode } from "../protocol/safe.ts";
 import { isSignedBy } from "../protocol/signedBy.ts";
-import { ProspectusSchema, type Prospectus, type PublishedProspectus } from "../schemas/prospectus.ts";
+import {
+  ProspectusSchema,
+  type Prospectus,
+  type ProspectusVersions,
+  type PublishedProspectus,
+} from "../schemas/prospectus.ts";
 import { BUDGET_WORDS } from "../wording/budgetWords.ts";
 import {
   prospectusDigest,
@@ -27,6 +32,8 @@ import { unitOf } from "./stablecoin/wallet.ts";
 // last one.
 
 export const PUBLISH = { en: "Publish the prospectus", ja: "目論見書を公開" };
+
+const ACCEPTED_RISK = { en: "Read this first", ja: "最初にお読みください" };
 
 const WORDS = {
   facility: { en: "Facility", ja: "案件" },
@@ -53,9 +60,13 @@ const WORDS = {
 const nameOf = (facility: string) => `last prospectus of ${facility}`;
 const pathOf = (facility: string) => `v1/facilities/${facility}/prospectus`;
 
-/** The versions as the portal gives them, newest first. */
-export async function fetchVersions({ api }: ActionContext, facility: string): Promise<PublishedProspectus[]> {
-  return (await api!.request<{ versions: PublishedProspectus[] }>("GET", pathOf(facility))).versions;
+/** The versions as the portal gives them, newest first, and what each must state first. */
+export function fetchProspectus({ api }: ActionContext, facility: string): Promise<ProspectusVersions> {
+  return api!.request<ProspectusVersions>("GET", pathOf(facility));
+}
+
+export async function fetchVersions(context: ActionContext, facility: string): Promise<PublishedProspectus[]> {
+  return (await fetchProspectus(context, facility)).versions;
 }
 
 /** Signs and publishes a version, and shows all its parts. `ties` are the vendors' ties in words. */
@@ -84,6 +95,7 @@ export function planVersion(
     done: sentence("You signed and published the prospectus.", "目論見書に署名し、公開しました。"),
     steps: [sign],
     effects: [
+      ...(prospectus.acceptedRisks ?? []).map((after) => ({ label: ACCEPTED_RISK, after })),
       { label: WORDS.summary, after: summary },
       ...ties.map((after) => ({ label: bothLanguages((to) => VENDOR_TIE_WORDS[to].title), after })),
       ...gpus.map(({ model, gpuCount, country }) => row(model, `${gpuCount}, ${country}`)),
@@ -120,10 +132,13 @@ export async function planNextVersion(
   }));
   const raise = { classes: await Promise.all(classes), assetDecimalCount: unit.decimalCount, assetSymbol: unit.symbol };
 
-  const [newest] = await fetchVersions(context, place.facility);
+  const { versions, acceptedRisks: awaited } = await fetchProspectus(context, place.facility);
+  const [newest] = versions;
   const { last, warnings } = await findLast(context, place, sponsor, newest);
   const version = newest?.prospectus.version ?? 0;
-  const next = await read(raise, version + 1, last);
+  // No file of the sponsor can leave these out.
+  const acceptedRisks = last === undefined ? awaited : last.acceptedRisks;
+  const next = { ...(acceptedRisks && { acceptedRisks }), ...(await read(raise, version + 1, last)) };
   const same = { ...next, version };
   const isRepeated = newest && prospectusDigest(place, newest.prospectus) === prospectusDigest(place, same);
   const prospectus = isRepeated ? same : next;

@@ -44,14 +44,18 @@ export interface Gap {
 }
 
 export function measureGap(inputs: GapInputs): Gap {
-  const { terms, fromAt, nextIndex, seniors } = inputs;
-  const dateCount = Math.max(...terms.classes.map(({ termMonthCount }) => termMonthCount));
+  const { terms, fromAt, nextIndex } = inputs;
   let widest = measureAfter(inputs, nextIndex - 1, fromAt);
-  for (let index = nextIndex; index < dateCount - 1 && seniors.length > 0; index++) {
+  for (let index = nextIndex; index < countDates(terms) - 1; index++) {
     const gap = measureAfter(inputs, index, max(fromAt, dateAt(terms, index)));
     if (gap.debtAssets > 0n && gap.assets > widest.assets) widest = gap;
   }
   return widest;
+}
+
+/** The payment dates of the longest class. */
+export function countDates({ classes }: FacilityTerms): number {
+  return Math.max(...classes.map(({ termMonthCount }) => termMonthCount));
 }
 
 /** The gap if the date of this index is the last that the borrower pays. */
@@ -89,8 +93,13 @@ function sumNetRent({ terms, rents, nextIndex }: GapInputs, lastIndex: number, a
     const dueAt = dateAt(terms, index);
     const rentAssets = sum(left.filter(({ endAt }) => endAt <= dueAt).map(({ assets }) => assets));
     left = left.filter(({ endAt }) => endAt > dueAt);
-    const fees = terms.fees.map((fee) => min(fee.capAssets, fee.fixedAssets + (rentAssets * fee.collectionsBps) / BPS));
-    netAssets += rentAssets - sum(fees);
+    netAssets += deductFees(terms, rentAssets);
   }
   return netAssets;
+}
+
+/** What the senior fees leave of one date's rent. */
+export function deductFees({ fees }: FacilityTerms, rentAssets: bigint): bigint {
+  const dues = fees.map((fee) => min(fee.capAssets, fee.fixedAssets + (rentAssets * fee.collectionsBps) / BPS));
+  return rentAssets - sum(dues);
 }

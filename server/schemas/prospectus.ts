@@ -35,9 +35,15 @@ const VendorTieSchema = Type.Object(
   },
 );
 
+const AcceptedRisksSchema = Type.Array(Type.Object({ en: textUpTo(600), ja: textUpTo(600) }, strict), {
+  maxItems: 2,
+  description: "what the prospectus states first: the gap of a loan, or the yield to worst of low call prices",
+});
+
 export const ProspectusSchema = Type.Object(
   {
     version: Type.Integer({ minimum: 1, maximum: MAX_VERSION_COUNT, description: "one more than the last one" }),
+    acceptedRisks: Type.Optional(AcceptedRisksSchema),
     summary: textUpTo(MAX_SUMMARY_LENGTH),
     gpus: rowsOf(
       { model: textUpTo(80), gpuCount: Type.Integer({ minimum: 1, maximum: 10_000_000 }), country: CountryCode },
@@ -71,7 +77,18 @@ export const PublishedProspectusSchema = Type.Object(
   strict,
 );
 
+export const ProspectusVersionsSchema = Type.Object(
+  {
+    versions: Type.Array(PublishedProspectusSchema),
+    /** Absent if there are none. They are known before the first version. */
+    acceptedRisks: Type.Optional(AcceptedRisksSchema),
+  },
+  strict,
+);
+
+export type ProspectusVersions = Static<typeof ProspectusVersionsSchema>;
 export type Prospectus = Static<typeof ProspectusSchema>;
+export type AcceptedRisk = Static<typeof AcceptedRisksSchema>[number];
 export type LegalDocument = NonNullable<Prospectus["documents"]>[number];
 export type VendorTie = Static<typeof VendorTieSchema>;
 export type SignedProspectus = Static<typeof SignedProspectusSchema>;

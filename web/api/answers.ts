@@ -87,7 +87,7 @@ import type {
 } from "../../server/schemas/power.ts";
 import type { LotPriceSchema } from "../../server/schemas/price.ts";
 import type { ProfileSchema } from "../../server/schemas/profiles.ts";
-import type { PublishedProspectusSchema } from "../../server/schemas/prospectus.ts";
+import type { ProspectusVersionsSchema } from "../../server/schemas/prospectus.ts";
 import type { SealingSchema } from "../../server/schemas/readings.ts";
 import type { RecordRowsSchema, RecordSchema } from "../../server/schemas/record.ts";
 import type {
@@ -188,7 +188,7 @@ export interface Answers {
   "/v1/facilities/:address/payments/:paymentIndex/flow": Static<typeof PaymentFlowSchema>;
   "/v1/facilities/:address/payments/:paymentIndex/hours": Static<typeof PaymentHoursSchema>;
   "/v1/facilities/:address/pool": Static<typeof FacilityPoolSchema>;
-  "/v1/facilities/:address/prospectus": { versions: Static<typeof PublishedProspectusSchema>[] };
+  "/v1/facilities/:address/prospectus": Static<typeof ProspectusVersionsSchema>;
   "/v1/facilities/:address/receivables": Page<Static<typeof ReceivableSchema>>;
   "/v1/facilities/:address/release-prices": Static<typeof ReleasePricesSchema>;
   "/v1/facilities/:address/reports": Page<Static<typeof ReportListSchema>>;

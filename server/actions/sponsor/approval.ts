@@ -9,11 +9,13 @@ import { referenceDayOf } from "../../protocol/financing/referenceDay.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { demandNewBusiness } from "../../protocol/released.ts";
 import { AUTHORITY_ROLES } from "../../protocol/roles.ts";
+import { demandAgent } from "../../protocol/securityAgent.ts";
 import { chainTimeAt, stepOf, type ActionContext, type Call, type CallStep, type Plan } from "../action.ts";
 import { figureText, time, type Text } from "../figures.ts";
 import { lendersOf } from "../operator/lenders.ts";
 import { clausesOf, type Clause } from "./callWords.ts";
 import { encodeCreation } from "./creation.ts";
+import { demandSoundCreation } from "./creationChecks.ts";
 import { demandOpen, differencesOf, lettingsOf, type Dossier } from "./dossier.ts";
 import { compareLeaseTimes } from "./leaseTiming.ts";
 import { demandSuitableLots } from "./lotChecks.ts";
@@ -118,7 +120,9 @@ export async function planApproval(context: ActionContext, dossier: Dossier): Pr
   });
   if (office === "issuer") {
     demandOpen({ ...dossier, facility: await facilityOnChain(context, dossier) });
-    await demandSuitableLots(context, dossier.deal, dossier.lotIds.map(BigInt), dossier.operator);
+    await demandAgent(context);
+    await demandSoundCreation(context, calls[0]!.data, dossier.deal);
+    await demandSuitableLots(context, dossier.deal, dossier.lotIds.map(BigInt));
   }
   const nowAt = await chainTimeAt(context);
   const steps: CallStep[] = [];
@@ -146,9 +150,9 @@ export async function planApproval(context: ActionContext, dossier: Dossier): Pr
     steps,
     effects: clauses.map(({ label, text }) => ({ label, after: text })),
     warnings: [
+      ...callWarnings(dossier.deal),
       ...(await differencesOf(context, dossier)),
       ...(await compareLeaseTimes(context, dossier.deal, listings)),
-      ...callWarnings(dossier.deal),
       ...earlyEndNotes(dossier.deal),
       ...(doneAt > nowAt ? [again] : []),
     ],

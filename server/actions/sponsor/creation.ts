@@ -4,11 +4,11 @@ import { creationOf } from "../../model/deal/creation.ts";
 import { raiseEndOf } from "../../model/deal/raiseEnd.ts";
 import type { Deal } from "../../model/dealFile.ts";
 import { calendarOf, facilityTermsOf } from "../../model/dealTerms.ts";
-import { CREATION_TOPICS, rebuildCreation } from "../../protocol/financing/creationCall.ts";
+import { CREATION_TOPICS, encodeOwnerless, rebuildCreation } from "../../protocol/financing/creationCall.ts";
 import type { Listing } from "../../protocol/financing/listing.ts";
 import { MissingHistory } from "../../protocol/history.ts";
 import { hintedLogs } from "../../protocol/searches.ts";
-import { DEAL_RULES, type Application } from "../../schemas/applications.ts";
+import type { Application } from "../../schemas/applications.ts";
 import type { Unit } from "../../wording/refusals/telling.ts";
 import type { ActionContext } from "../action.ts";
 
@@ -59,7 +59,8 @@ export async function isCreatedAsFiled(context: ActionContext, dossier: Filed, f
   // Up to version 0.6.0, every raise ended on the deal's first day.
   const endsAt = [
     raiseEndOf(dossier.deal),
-    ...(dossier.dealRules === DEAL_RULES ? [] : [calendarOf(dossier.deal).fundedAt]),
+    ...((dossier.dealRules ?? 0) >= 3 ? [] : [calendarOf(dossier.deal).fundedAt]),
   ];
-  return endsAt.some((endAt) => call === encodeCreation(context, dossier, filed, endAt));
+  const isAsFiled = (asked: string) => call === (dossier.deal.ownership ? asked : encodeOwnerless(asked));
+  return endsAt.some((endAt) => isAsFiled(encodeCreation(context, dossier, filed, endAt)));
 }

@@ -12,19 +12,10 @@ import { unitOf } from "../stablecoin/wallet.ts";
 
 type Chain = Pick<ActionContext, "contracts" | "deployment">;
 
-/** Refuses a loan on another operator's lot, and a live lease that the deal's own rules would refuse at the draw. */
-export async function demandSuitableLots(
-  chain: Chain,
-  deal: Deal,
-  lotIds: readonly bigint[],
-  borrower: string,
-): Promise<void> {
+/** Refuses a live lease that the deal's own rules would refuse at the draw. */
+export async function demandSuitableLots(chain: Chain, deal: Deal, lotIds: readonly bigint[]): Promise<void> {
   for (const lotId of lotIds) {
     const lot = await chain.contracts.registry.lot(lotId);
-    demand(deal.ownership !== "loan" || lot.operator.toLowerCase() === borrower.toLowerCase(), "Config_Borrower", {
-      en: `A loan's borrower must operate all its lots. The borrower is ${borrower}, but ${lot.operator} operates lot ${lotId}. Make one loan for each operator.`,
-      ja: `融資の借り手は、すべてのロットのGPU事業者でなければなりません。借り手は${borrower}ですが、ロット${lotId}のGPU事業者は${lot.operator}です。GPU事業者ごとに融資を分けてください。`,
-    });
     const rule = await brokenRuleOf(chain, deal, lotId, lot);
     demand(rule === undefined, "Config_Letting", {
       en: `The lease of lot ${lotId} breaks the deal's letting.${rule!}, so the facility could not draw on the lot. Loosen that rule in the deal file; 0 turns it off.`,

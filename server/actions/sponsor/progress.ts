@@ -23,7 +23,7 @@ import type { Clause } from "./callWords.ts";
 import { differencesOf, lettingsOf, wantedLot, type Dossier } from "./dossier.ts";
 import { readCreation } from "./creation.ts";
 import { filedPriceText } from "./filedPrice.ts";
-import { ownerWarnings } from "./platform.ts";
+import { callWarnings } from "./platform.ts";
 import { preparationsOf, type Preparation } from "./preparations.ts";
 import { planProspectus, versionCountOf } from "./prospectus.ts";
 
@@ -104,7 +104,7 @@ export async function progressOf(context: ActionContext, dossier: Dossier): Prom
   const later = (["prospectus", "raise", "draw"] as const).map((name): Stage => ({ name, state: "waiting" }));
   return {
     stages: [...(await approvalStages(context, dossier)), await setupStage(context, dossier), ...later],
-    warnings: [...ownerWarnings(deal), ...(await differencesOf(context, dossier))],
+    warnings: [...callWarnings(deal), ...(await differencesOf(context, dossier))],
   };
 }
 

@@ -1,5 +1,6 @@
 import { yieldToWorstOf } from "../../model/call/dealWorst.ts";
 import { outlineCallPrices } from "../../model/call/dealTable.ts";
+import { listAcceptedRisks } from "../../model/deal/acceptedRisks.ts";
 import { callAtOf, NO_CALL } from "../../model/deal/closing.ts";
 import { OWNERSHIP_WORDS } from "../../model/deal/ownership.ts";
 import { vendorTieLines, vendorTiesOf } from "../../model/deal/vendorTies.ts";
@@ -40,7 +41,9 @@ export async function planProspectus(
   const documents = await listedDocuments(context, dossier, added);
   const budgets = budgetRowsOf(dossier.deal, dossier.lotIds, unit.decimalCount);
   const vendorTies = vendorTiesOf(dossier.deal, (assets) => inToken(dossier, assets));
+  const acceptedRisks = listAcceptedRisks(dossier.deal);
   const prospectus = {
+    ...(acceptedRisks.length > 0 && { acceptedRisks }),
     ...prospectusOf(dossier, await findEarlyExit(context, dossier)),
     ...(documents.length > 0 && { documents }),
     ...(budgets.length > 0 && { budgets }),

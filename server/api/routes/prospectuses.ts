@@ -1,7 +1,9 @@
-import { Type } from "typebox";
 import { FacilityParamsSchema, NoQuerySchema } from "../../schemas/api.ts";
-import { PublishedProspectusSchema, SignedProspectusSchema } from "../../schemas/prospectus.ts";
-import { strict } from "../../protocol/schemaTypes.ts";
+import {
+  ProspectusVersionsSchema,
+  PublishedProspectusSchema,
+  SignedProspectusSchema,
+} from "../../schemas/prospectus.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
@@ -26,10 +28,15 @@ export function prospectusRoutes(app: Api, sources: Sources): void {
         tags: ["facilities"],
         params: FacilityParamsSchema,
         querystring: NoQuerySchema,
-        response: answers({ 200: Type.Object({ versions: Type.Array(PublishedProspectusSchema) }, strict) }, 404),
+        response: answers({ 200: ProspectusVersionsSchema }, 404),
       },
     },
-    async ({ params }) => ({ versions: await sources.prospectuses(await facilityOf(params.address)) }),
+    async ({ params }) => {
+      const facility = await facilityOf(params.address);
+      const versions = await sources.prospectuses(facility);
+      const acceptedRisks = await sources.acceptedRisks(facility, versions);
+      return { versions, ...(acceptedRisks.length > 0 && { acceptedRisks }) };
+    },
   );
 
   app.post(

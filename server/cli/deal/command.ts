@@ -14,7 +14,6 @@ import { describeKnownIssues, findKnownIssues } from "../../model/deal/knownIssu
 import { reviewOf } from "../../model/deal/review.ts";
 import { dealTemplate } from "../../model/deal/template.ts";
 import { faultText } from "../../model/dealFigures.ts";
-import { facilitySizeWarnings } from "../../wording/facilitySize.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { jsonText, plainLines } from "../printer.ts";
 import { writeCallPrices } from "./callPrices.ts";
@@ -49,7 +48,7 @@ export function dealCommand(): Command {
     )
     .option(
       "--check",
-      "list all faults of the file, or show the deal as it is understood and run its base case (the default)",
+      "list all faults of the file, or show the deal as it is understood, run its base case and say why it could not be created (the default)",
     )
     .option("--json", "print the faults, the notes and the deal with all its defaults as one line of JSON")
     .addCommand(reportCommand())
@@ -92,12 +91,9 @@ function read(file: string): unknown {
 function check(file: string, isJson: boolean): void {
   const json = read(file);
   const drawn = hasDraws(json) ? reviewDraws(json) : undefined;
-  const { faults, deal, summary, notes, yieldToWorst, issueNotes = {} } = drawn ?? reviewOf(json);
+  const review = drawn ?? reviewOf(json);
+  const { faults, deal, summary, notes, yieldToWorst, issueNotes = {}, refusals = [], acceptedRisks = [] } = review;
   const deals = drawn?.deals ?? (deal ? [deal] : []);
-  // So many lots are also a fault of the file. But a facility that lists none could still be given them all.
-  const { lots } = Object(json) as { lots?: unknown };
-  if (Array.isArray(lots))
-    for (const { en } of facilitySizeWarnings(lots.length)) process.stderr.write(`Warning: ${en}\n`);
   const warnings = deals.map((one) => [
     ...staleWarningsOf(one, dayOf(Date.now() / 1000)),
     ...checkCallPrices(one).map(({ en }) => en),
@@ -108,19 +104,28 @@ function check(file: string, isJson: boolean): void {
   const knownIssues = [...new Set(deals.flatMap(findKnownIssues))].sort((one, other) => one - other);
   const lines = isSound
     ? [
+        ...acceptedRisks.map(({ en }) => `Accepted: ${en}`),
         ...summary,
         ...otherNotes.map((note) => `Note: ${note}`),
         ...describeKnownIssues(knownIssues, issueNotes),
-        `${file} has no faults.`,
+        ...refusals.map(({ en }) => `Refused: ${en}`),
+        refusals.length === 0
+          ? `${file} has no faults.`
+          : `No facility can be created from ${file}. It still gets its credit report.`,
       ]
     : [
         ...faults.map(({ path, value, rule }) => faultText(path, value, rule)),
         `${file} has ${faults.length} ${faults.length === 1 ? "fault" : "faults"}.`,
       ];
-  process.stdout.write(
-    isJson
-      ? `${jsonText({ faults, ...(isSound && { notes, yieldToWorst, deal, deals: drawn?.deals, knownIssues }) })}\n`
-      : plainLines(lines),
-  );
-  if (!isSound) process.exitCode = 1;
+  const findings = {
+    refusals: refusals.map(({ code, en }) => ({ code, text: en })),
+    acceptedRisks: acceptedRisks.map(({ en }) => en),
+    notes,
+    yieldToWorst,
+    deal,
+    deals: drawn?.deals,
+    knownIssues,
+  };
+  process.stdout.write(isJson ? `${jsonText({ faults, ...(isSound && findings) })}\n` : plainLines(lines));
+  if (!isSound || refusals.length > 0) process.exitCode = 1;
 }

@@ -1,6 +1,7 @@
 import { Failure, messageOf } from "../../base/failure.ts";
 import { readJsonFile } from "../../base/jsonFile.ts";
 import { hasDraws, parseDrawnDeal, splitDelivery, type DrawnDeal } from "../../model/deal/draws.ts";
+import { withProposedTable } from "../../model/deal/drawsReview.ts";
 import type { ReadingRules } from "../../model/deal/reading.ts";
 import { parseWithRepeats } from "../../model/deal/repeats.ts";
 import { MAX_DEAL_BYTES } from "../../protocol/files/json.ts";
@@ -21,5 +22,5 @@ export function selectDraw(file: string, json: unknown, number: number): object 
   }
   const count = drawn.draws.deliveries.length;
   if (number > count) throw new Failure("Config_Deal", `--draw must be from 1 to ${count}, the deliveries of ${file}`);
-  return splitDelivery(drawn, number - 1);
+  return withProposedTable(splitDelivery(drawn, number - 1));
 }

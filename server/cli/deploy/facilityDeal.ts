@@ -5,34 +5,48 @@ import { Type } from "typebox";
 
 import { Failure, messageOf } from "../../base/failure.ts";
 import { readJsonFile } from "../../base/jsonFile.ts";
+import { listAcceptedRisks } from "../../model/deal/acceptedRisks.ts";
 import { withoutAssumptions } from "../../model/deal/assumptions.ts";
+import { demandNoRefusal, judgeTerms } from "../../model/deal/refusals.ts";
 import { parseMarked } from "../../model/dealFigures.ts";
 import { parseDeal, type Deal } from "../../model/dealFile.ts";
 import { MAX_DEAL_BYTES } from "../../protocol/files/json.ts";
 import { readDealJson } from "../deal/dealJson.ts";
 import { plainLines } from "../printer.ts";
 
-const asWritten = (json: unknown) => json;
-
 /** How a state file knows its deal: by the values as they are written, so that another version can go on with it. */
 export function dealHashOf(file: string): string {
   return id(JSON.stringify(parseMarked(Type.Unknown(), basename(file), readJsonFile(file, MAX_DEAL_BYTES)).content));
 }
 
-export function readDealFile(file: string, change = asWritten): Deal {
-  return withoutAssumptions(parsed(file, change).content);
+export function readDealFile(file: string): Deal {
+  return withoutAssumptions(parsed(file).content);
 }
 
 /** Reads a deal that is about to be signed, and prints its notes, because its author may not have run the check. */
 export function readDealWithNotes(file: string): Deal {
-  const { content, notes } = parsed(file, asWritten);
+  const { content, notes } = parsed(file);
   process.stderr.write(plainLines(notes.map((note) => `Note on ${basename(file)}: ${note}`)));
   return withoutAssumptions(content);
 }
 
-function parsed(file: string, change: typeof asWritten) {
+/**
+ * Refuses a deal that may not be created, or only from an application. That keeps the deal on the server, which then
+ * takes no prospectus without the accepted risk, and no subscription before that prospectus.
+ */
+export function demandDirectCreation(deal: Deal): void {
+  demandNoRefusal(judgeTerms(deal));
+  const [risk] = listAcceptedRisks(deal);
+  if (risk !== undefined)
+    throw new Failure(
+      "Deal_NeedsProspectus",
+      `the deal accepts a risk that its prospectus must state first, and this command cannot see to that; have the sponsor submit the file with: rackbond sponsor apply. ${risk.en}`,
+    );
+}
+
+function parsed(file: string) {
   try {
-    return parseDeal(basename(file), change(readDealJson(file)));
+    return parseDeal(basename(file), readDealJson(file));
   } catch (error) {
     throw new Failure("Config_Deal", `cannot use the deal ${file}: ${messageOf(error)}; see: rackbond deal --check`);
   }

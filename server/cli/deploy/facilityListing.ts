@@ -70,7 +70,6 @@ export function listingsIn(text: string | undefined): Listing[] {
 }
 
 const REMEDIES: Partial<Record<Caution, string>> = {
-  NothingListed: "To list them, register the lots and open their leases first, and name the lots with --lots.",
   NoReserve: "Set reserve.initial in the deal file.",
   NoLtvCovenant: "Set covenants.maxLtvBps in the deal file.",
 };
@@ -86,13 +85,12 @@ export async function warningsOf(
     isOlder: false,
     needsBonds: true,
     hasWorkout: true,
-    hasOwner: true, // `ownerWarningsOf` says more of that
+    hasOwner: true,
     listedLotCount: listings.length,
     hasReserve: assetsOf(deal.reserve.initial) > 0n,
     hasLtvCovenant: deal.covenants.maxLtvBps > 0,
   });
   const lacks = cautions.map((caution) => `${CAUTION_WORDS[caution].en} ${REMEDIES[caution]!}`);
-  if (listings.length === 0) return lacks;
   const late = (await compareLeaseTimes(governance, deal, listings)).map(({ en }) => en);
   return [...lacks, ...(await shortfallsOf(governance, deal, asset, listings)), ...late];
 }

@@ -1,5 +1,4 @@
 import { GUARDED_LLTV_WAD } from "../../deploy/parameters.ts";
-import { SAFE_FLOOR_BPS } from "../../model/deal/exposures.ts";
 import type { Deal } from "../../model/dealFile.ts";
 import { INDEX_FALL_BPS, safeCoverBps } from "../../model/lendingStress.ts";
 import { leastCoverBps, leastPunctualBps } from "../../model/risk/leastCover.ts";
@@ -26,7 +25,6 @@ export function weaknessesOf(deal: Deal, isGuarded: boolean): Weakness[] {
     leastCoverBps(deal),
     safeCoverBps(GUARDED_LLTV_WAD),
   ];
-  const { floorBps } = deal.auction;
   return [
     punctualBps < BPS && {
       sentence: `Before a payment date, tranche ${name} can fall to about ${percentOf(punctualBps)} of par although all rent is paid, which liquidates sound loans.`,
@@ -36,11 +34,6 @@ export function weaknessesOf(deal: Deal, isGuarded: boolean): Weakness[] {
       coverBps < safeBps && {
         sentence: `If GPU prices fell by ${percentOf(INDEX_FALL_BPS)} and all lessees defaulted in the deal's weakest month, tranche ${name} would keep about ${percentOf(coverBps)} of its claim as appraised, before any sale. The credit report gives the loss after a sale. The largest loan is ${percentOf(LLTV_BPS)} of that claim, and ${percentOf(safeBps)} with the liquidator's bonus.`,
         isGrave: coverBps < LLTV_BPS,
-      },
-    isGuarded &&
-      floorBps < SAFE_FLOOR_BPS && {
-        sentence: `In enforcement, an auction falls to ${percentOf(floorBps)} of its start price, so an operator that bids alone can leave most of a loan against tranche ${name} unpaid. Set auction.floorBps to ${percentOf(SAFE_FLOOR_BPS)}, and name an independent bidder.`,
-        isGrave: false,
       },
   ].filter((weakness) => weakness !== false);
 }

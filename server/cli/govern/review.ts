@@ -2,6 +2,7 @@ import { AbiCoder, keccak256, toBeHex } from "ethers";
 
 import { demandReportRoom, inventoriedBy } from "../../actions/auditor/reportRoom.ts";
 import { demandNoDuplicate } from "../../actions/duplicates/check.ts";
+import { demandSoundCreation, isCreation } from "../../actions/sponsor/creationChecks.ts";
 import { unfrozenWarnings } from "../../actions/staff/lostWallet.ts";
 import { inTurn } from "../../chain/events.ts";
 import { ROLES, delayText } from "../../deploy/governance.ts";
@@ -9,9 +10,12 @@ import { Failure } from "../../base/failure.ts";
 import { isBondCheck } from "../../protocol/bondChecks.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import { demandNewBusiness } from "../../protocol/released.ts";
+import { demandAgent } from "../../protocol/securityAgent.ts";
+import { failInEnglish } from "../deploy/english.ts";
 import { plain } from "../deploy/run.ts";
 import { demandConsent, isAtTerminal } from "../asking.ts";
 import { deviceLists, type ListSources } from "../deviceLists.ts";
+import { demandProperAgent, findDelayedFunction } from "./agentCalls.ts";
 import { attestationWarnings } from "./attestations.ts";
 import { accessOf, holdersOf, proposalId, type Governance, type OfficeCall } from "./authority.ts";
 import { inWordsOf } from "./inWords.ts";
@@ -66,6 +70,11 @@ export async function simulate(governance: Governance, from: string, transaction
     if (!isBondCheck(governance.deployment.addresses, act) && !isRecording(governance, act))
       await checkAct(governance, from, act);
     await demandSafeLending(governance, act);
+    await demandProperAgent(governance, from, act);
+    if (isCreation(governance, act)) {
+      await demandAgent(governance).catch(failInEnglish);
+      await demandSoundCreation(governance, act.data).catch(failInEnglish);
+    }
   }
   await checkEffects(
     governance,
@@ -90,6 +99,10 @@ export async function rehearse(
   const acts = actsOf(governance, transaction).filter(
     (act) => act.verb !== "cancel" && !isBondCheck(governance.deployment.addresses, act),
   );
+  // `simulate` has tried the agent's calls. Here a standstill, or money that has yet to come, would make them fail.
+  const names = await inTurn(acts, (act) => findDelayedFunction(governance, act));
+  if (!names.includes(undefined) && acts.some(({ verb }) => verb === "propose"))
+    return "would succeed if the delay and any standstill were over now";
   const ids = acts.filter(({ verb }) => verb === "propose").map((act) => proposalId(from, act));
   if (ids.length === 0) return undefined;
   await checkEffects(governance, from, acts);

@@ -15,11 +15,6 @@ import { computeTableAssets, joinPeriods, listTablePeriods, type TablePeriod } f
 /** Two JavaScript engines can round a proposal differently. */
 const ROUNDING_BPS = 1;
 
-const MISSING = {
-  en: "The sponsor can buy the equity out, and the deal has no table of call prices. A staged breach or a lapsed rating can then take the equity's profit. For outside equity, write a table with `rackbond deal --call-prices`. Deployments of version 0.9.0 or earlier refuse one.",
-  ja: "スポンサーは劣後持分を買い取れますが、この案件には償還価格表がありません。意図的なコベナンツ違反や格付けの失効で、劣後持分の利益が失われることがあります。外部から出資を募る場合は、`rackbond deal --call-prices` で表を作成してください。バージョン0.9.0以前のデプロイでは使えません。",
-};
-
 /** Why a deal should have no table, if it should not. */
 export function explainUselessTable({ ownership, callableMonth }: Deal): Bilingual | undefined {
   if (ownership === "loan")
@@ -35,25 +30,37 @@ export function explainUselessTable({ ownership, callableMonth }: Deal): Bilingu
   return undefined;
 }
 
-/** Warns of a table that is missing, useless or stale. */
+/** Warns of a table that is useless, or stale and too high. One that is missing or too low is refused. */
 export function checkCallPrices(deal: Deal): Bilingual[] {
-  const [table, useless] = [deal.callPricesBps, explainUselessTable(deal)];
-  if (table === undefined) return deal.ownership === "purchase" && useless === undefined ? [MISSING] : [];
+  const useless = explainUselessTable(deal);
+  if (deal.callPricesBps === undefined) return [];
   if (useless !== undefined) return [useless];
-  const proposed = proposeCallPrices(deal);
-  const entries = listPeriods(deal, Math.max(table.length, proposed.length)).map(({ index, fromAt }) => {
-    const [has, wanted] = [table[index] ?? table.at(-1)!, proposed[index] ?? proposed.at(-1)!];
-    return { fromAt, has, wanted, gap: Math.abs(has - wanted) };
-  });
-  const widest = entries.reduce((one, other) => (other.gap > one.gap ? other : one));
-  if (widest.gap <= ROUNDING_BPS) return [];
-  const [day, has, wanted] = [dayText(widest.fromAt), percent(widest.has), percent(widest.wanted)];
+  const entries = compareWithProposal(deal);
+  const widest = entries.at(-1);
+  if (widest === undefined || widest.excess <= ROUNDING_BPS || entries[0]!.excess < -ROUNDING_BPS) return [];
+  const [day, has, wanted] = [widest.day, percent(widest.has), percent(widest.wanted)];
   return [
     {
       en: `The table of call prices does not follow from the deal's present terms. It differs most from ${day}, with ${has} instead of ${wanted}. Unless the parties agreed on these prices, write it again with \`rackbond deal --call-prices\`.`,
       ja: `償還価格表が現在の案件の条件と一致しません。差が最も大きいのは${day}からで、${wanted}のところが${has}です。当事者が合意した価格でなければ、\`rackbond deal --call-prices\` で作成し直してください。`,
     },
   ];
+}
+
+/** The price of a table that is furthest below the proposed one, if any is below it. */
+export function findLowestPrice(deal: Deal): { day: string; has: number; wanted: number } | undefined {
+  const [lowest] = compareWithProposal(deal);
+  return lowest !== undefined && lowest.excess < -ROUNDING_BPS ? lowest : undefined;
+}
+
+/** Each price that a call can meet, from the one that is furthest below the proposal to the one that is furthest above. */
+function compareWithProposal(deal: Deal) {
+  const [table, proposed] = [deal.callPricesBps!, proposeCallPrices(deal)];
+  const entries = listPeriods(deal, Math.max(table.length, proposed.length)).map(({ index, fromAt }) => {
+    const [has, wanted] = [table[index] ?? table.at(-1)!, proposed[index] ?? proposed.at(-1)!];
+    return { day: dayText(fromAt), has, wanted, excess: has - wanted };
+  });
+  return entries.sort((one, other) => one.excess - other.excess);
 }
 
 /** Says when the table exceeds the lots' cost, if it ever does. */

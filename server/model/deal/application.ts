@@ -10,6 +10,7 @@ import { calendarOf, later } from "../dealTerms.ts";
 import { creationWarningsOf, withoutAssumptions } from "./assumptions.ts";
 import { raiseEndOf } from "./raiseEnd.ts";
 import type { ReadingRules } from "./reading.ts";
+import { demandNoRefusal, listRefusals } from "./refusals.ts";
 import { parseWithRepeats } from "./repeats.ts";
 
 /** A stored application keeps the deal that its file gave when it was submitted. */
@@ -74,5 +75,6 @@ export function checkApplication({ deal: text, operator, lessees, payees }: NewA
     en: "A lease can be opened at most 366 days before its start. Let every lease start within that time from today.",
     ja: "リースは開始日の366日前からしか締結できません。すべてのリースの開始日を本日から366日以内にしてください。",
   });
+  demandNoRefusal(listRefusals(deal));
   return deal;
 }

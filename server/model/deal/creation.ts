@@ -79,11 +79,6 @@ export function modelCallsOf(
   });
 }
 
-/** Whether a coupon floats, the reserve shrinks with the debt, or rent has a cut-off. */
-export function hasDebtTerms({ classes, reserveBps = 0n, cutOffDayCount = 0 }: FacilityTerms): boolean {
-  return reserveBps > 0n || cutOffDayCount > 0 || classes.some(({ floating }) => floating !== undefined);
-}
-
 function debtTermsOf(creation: Creation) {
   const { classes, reserveBps = 0n, reserveFloorAssets = 0n, cutOffDayCount = 0 } = creation.terms;
   const floating = classes.slice(0, -1).map((one) => one.floating ?? FIXED);

@@ -1,7 +1,11 @@
 import { counted } from "../../protocol/plural.ts";
+import { proposeCallPrices } from "../call/callPrices.ts";
+import { explainUselessTable } from "../call/dealTable.ts";
 import { faultText } from "../dealFigures.ts";
+import type { Bilingual } from "../risk/reportData.ts";
 import { delay, listFaults, readDrawnDeal, restorePaths, splitDelivery } from "./draws.ts";
 import { applying, percent } from "./figureTexts.ts";
+import { resolveDeal } from "./resolve.ts";
 import { reviewOf, type Review } from "./review.ts";
 import type { Deal } from "./types.ts";
 
@@ -13,10 +17,14 @@ export function reviewDraws(
   const { drawn, faults } = readDrawnDeal(json);
   if (faults.length > 0) return { faults, deal: undefined, deals: [], summary: [], notes: [] };
   const { committedOn, availableUntil, commitmentFeeBps, maturity, lateMonths, deliveries } = drawn.draws;
-  const files = deliveries.map((_, index) => splitDelivery(drawn, index));
+  const files = deliveries.map((_, index) => withProposedTable(splitDelivery(drawn, index)));
   const reviews = files.map((own) => reviewOf(own));
   const merge = (pick: (review: Review, index: number) => readonly string[]) =>
     mergeTexts(reviews.map((one, index) => pick(one, index).map((text) => restorePaths(text, deliveries[index]!))));
+  const numbered = <T extends Bilingual>(pick: (review: Review) => readonly T[] | undefined) =>
+    reviews.flatMap((review, index) =>
+      pick(review)!.map((one) => ({ ...one, en: `Draw ${index + 1}: ${one.en}`, ja: `第${index + 1}回：${one.ja}` })),
+    );
   const ifLate = `If every delivery is ${counted(lateMonths, "month")} late`;
   const lapsed = deliveries.flatMap((one, index) => (delay(one, lateMonths).on > availableUntil ? index + 1 : []));
   const whole = drawn.reading.notes;
@@ -41,10 +49,18 @@ export function reviewDraws(
         ({ path, value, rule }) => `${ifLate}, the report has no figures: ${faultText(path, value, rule)}.`,
       ),
     ),
+    refusals: numbered((one) => one.refusals),
+    acceptedRisks: numbered((one) => one.acceptedRisks),
     issueNotes: Object.fromEntries(
       issueNumbers.map((number) => [number, merge((one) => applying(one.issueNotes![number])).join(" ") || false]),
     ),
   };
+}
+
+/** A file with draws has no table of call prices, so each draw of a callable purchase gets the proposed one. */
+export function withProposedTable(own: object): object {
+  const { deal } = resolveDeal(own);
+  return explainUselessTable(deal) || !deal.ownership ? own : { ...own, callPricesBps: proposeCallPrices(deal) };
 }
 
 /** The texts about each draw in one list. A text that holds for only some draws begins with their numbers. */

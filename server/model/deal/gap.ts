@@ -1,33 +1,49 @@
-import { sum } from "../../protocol/bigints.ts";
+import { ZeroAddress } from "ethers";
+
 import { BPS } from "../../protocol/units.ts";
-import { rentOf, type Deal, type DealLease } from "../dealFile.ts";
-import { calendarOf, later } from "../dealTerms.ts";
-import { measureGap, type Gap } from "../loanGap.ts";
-import { startOf } from "../risk/start.ts";
+import { amountOf, rentOf, type Deal, type DealLease } from "../dealFile.ts";
+import { calendarOf, facilityTermsOf, later } from "../dealTerms.ts";
+import { measureOfferedGap, type Offer } from "../debtLimits.ts";
+import type { Gap } from "../loanGap.ts";
 import { bookOf } from "../risk/value.ts";
+import { withoutAssumptions } from "./assumptions.ts";
 
 /**
  * The largest gap of a deal file's loan, or undefined if it has none. A lessee is rated unless its lease says `unrated`,
  * so whoever has a chain sets that field from it first.
  */
-export function findDealGap(written: Deal): Gap | undefined {
-  if (written.ownership !== "loan") return undefined;
-  const { deal, facility, fundedAt } = startOf(written);
-  const gap = measureGap({
-    terms: facility.terms,
-    fromAt: BigInt(fundedAt),
-    nextIndex: 0,
-    seniors: facility.classes.slice(0, -1),
-    reserveAssets: facility.reserveAssets,
-    bookAssetsAt: (timeAt) => sum(deal.lots.map((lot) => BigInt(Math.floor(bookOf(deal, lot, Number(timeAt)))))),
-    rents: listListedLeases(deal).flatMap((lease) => (lease.unrated ? [] : listFirmRents(deal, lease))),
-  });
-  return gap.assets > 0n ? gap : undefined;
+export function findDealGap(deal: Deal): Gap | undefined {
+  const gap = deal.ownership === "loan" ? measureOfferedGap(makeOffer(deal)) : undefined;
+  return gap !== undefined && gap.assets > 0n ? gap : undefined;
 }
 
-/** A facility lists one take-or-pay lease of each lot. */
-export function listListedLeases({ lots, leases }: Deal): DealLease[] {
-  return lots.flatMap((_, index) => leases.find(({ lot, pricing }) => lot === index && pricing === "TakeOrPay") ?? []);
+/** What a deal file offers to its lenders, if its lots and leases are registered as it describes them. */
+export function makeOffer(written: Deal): Offer {
+  // A file's age of a lot counts, because the chain will count it too.
+  const { lots: agedLots } = written;
+  const deal = withoutAssumptions(written);
+  return {
+    terms: facilityTermsOf(
+      deal,
+      deal.fees.map(() => ZeroAddress),
+    ),
+    isLoan: deal.ownership === "loan",
+    fundedAt: BigInt(calendarOf(deal).fundedAt),
+    lots: deal.lots.map((lot, index) => {
+      const aged = { ...lot, ageMonths: agedLots[index]!.ageMonths ?? 0 };
+      const lease = deal.leases.find((one) => one.lot === index && one.pricing === "TakeOrPay");
+      return {
+        bookAssetsAt: (timeAt) => BigInt(Math.floor(bookOf(deal, aged, Number(timeAt)))),
+        rents: lease === undefined ? [] : listFirmRents(deal, lease),
+        isRated: lease?.unrated !== true,
+        optionAssets: amountOf(deal, lease?.purchase ?? "0"),
+      };
+    }),
+    indexBps: deal.classes.map(({ floating }) =>
+      floating === undefined ? 0n : BigInt(Math.min(Math.max(floating.assumedBps, floating.floorBps), floating.capBps)),
+    ),
+    currency: { code: deal.currency?.code ?? "USD", decimalCount: deal.currency?.decimals ?? 6 },
+  };
 }
 
 function listFirmRents(deal: Deal, lease: DealLease) {

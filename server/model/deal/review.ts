@@ -1,7 +1,8 @@
 import { yieldToWorstOf } from "../call/dealWorst.ts";
 import { parseDeal } from "../dealFile.ts";
-import type { YieldToWorst } from "../risk/reportData.ts";
+import type { Bilingual, YieldToWorst } from "../risk/reportData.ts";
 import { startOf } from "../risk/start.ts";
+import { listAcceptedRisks } from "./acceptedRisks.ts";
 import { assumptionsOf } from "./assumptions.ts";
 import { baseCaseOf, realCoverLines } from "./baseCase.ts";
 import { exposureNotesOf, floorNote } from "./exposures.ts";
@@ -9,6 +10,7 @@ import { applying } from "./figureTexts.ts";
 import type { IssueNotes } from "./knownIssues.ts";
 import { buyOutNote, noteBalloon, UNDECLARED_NOTE } from "./ownership.ts";
 import type { ReadingRules } from "./reading.ts";
+import { listRefusals } from "./refusals.ts";
 import { readWritten, resolveDeal } from "./resolve.ts";
 import { summaryLines } from "./summary.ts";
 import type { Deal, DealFault } from "./types.ts";
@@ -19,6 +21,9 @@ export interface Review {
   readonly deal: Deal | undefined;
   readonly summary: readonly string[];
   readonly notes: readonly string[];
+  /** Why no facility may be created from the deal, and what its prospectus must state first. */
+  readonly refusals?: readonly (Bilingual & { readonly code: string })[];
+  readonly acceptedRisks?: readonly Bilingual[];
   /** Those of the notes that are about a known issue. */
   readonly issueNotes?: IssueNotes;
   /** Only a purchase with a call date has it. The summary ends with its text. */
@@ -35,7 +40,8 @@ export function reviewedDeal(
   rules?: ReadingRules,
 ): ReturnType<typeof parseDeal> & { stated: Set<string> } {
   const parsed = parseDeal(file, json, rules);
-  const notes = reviewOf(json, rules).notes.filter((note) => note !== floorNote(parsed.content));
+  const accepted = listAcceptedRisks(parsed.content).map(({ en }) => en);
+  const notes = [...accepted, ...reviewOf(json, rules).notes.filter((note) => note !== floorNote(parsed.content))];
   return { ...parsed, notes, stated: statedPathsOf(json, rules) };
 }
 
@@ -72,6 +78,8 @@ export function reviewOf(json: unknown, rules?: ReadingRules): Review {
       ...(yieldToWorst ? [yieldToWorst.text.en] : []),
     ],
     ...(yieldToWorst && { yieldToWorst }),
+    refusals: listRefusals(deal).map(({ code, facts }) => ({ code, en: String(facts["en"]), ja: String(facts["ja"]) })),
+    acceptedRisks: listAcceptedRisks(deal),
     notes: [
       ...reading.notes,
       ...notes.map((note) => opening + note),

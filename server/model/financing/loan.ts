@@ -2,13 +2,17 @@ import { max, min, minus, sum } from "../../protocol/bigints.ts";
 import { dscrBpsOf, ltvBpsOf } from "../../protocol/cover.ts";
 import { BPS, DAY_SEC } from "../../protocol/units.ts";
 import { monthlyBudgetOf } from "../deal/budget.ts";
+import { makeOffer } from "../deal/gap.ts";
+import { raiseEndOf } from "../deal/raiseEnd.ts";
 import { amountOf, drawsOf, parseDeal, type Deal } from "../dealFile.ts";
 import { calendarOf, facilityTermsOf } from "../dealTerms.ts";
+import { findGaplessDebt, measureOfferedGap } from "../debtLimits.ts";
 import * as model from "../facility.ts";
 import { leaseEndAt, periodStartAt, rentAt } from "../lease.ts";
 import { forecast } from "./forecast.ts";
 import { LOAN_TERMS, loanFileOf, type Closing, type LeasedLot, type LoanChoices } from "./loanFile.ts";
 import { bookValueAt, leastValueOf } from "./loanValue.ts";
+import { offerLeasedLot } from "./offeredLot.ts";
 import { INVOICE_SEC, leaseRents, WAIT_SEC, type Letting } from "./rents.ts";
 
 // Sizes a loan on one leased lot, and runs it on the model with the lease's real months (docs/reference/methods.md).
@@ -20,7 +24,7 @@ const STEP = 100n;
 type Sizing = Omit<LoanChoices, "principalAssets" | "reserveMonths">;
 export type Loan = ReturnType<typeof loanOf>;
 
-/** The largest principal by the debt service cover, and by the loan to value. Each holds on every date. */
+/** The largest principal by the debt service cover, and by the loan to value and the gap. Each holds on every date. */
 export function loanLimitsOf(leased: LeasedLot, closing: Closing, sizing: Sizing) {
   const { collateral, lease, currency } = leased;
   const stepAssets = STEP * 10n ** BigInt(currency.decimals);
@@ -41,7 +45,28 @@ export function loanLimitsOf(leased: LeasedLot, closing: Closing, sizing: Sizing
       byValue = Math.min(byValue, leastValueOf(collateral, lease, { first, timeAt: Number(timeAt), netPart }) / owed);
   }
   const assetsOf = (count: number) => BigInt(Math.floor(count)) * stepAssets;
-  return { byCoverAssets: assetsOf(byCover), byValueAssets: assetsOf(byValue) };
+  return {
+    byCoverAssets: assetsOf(byCover),
+    byValueAssets: lowerToGapless(leased, closing, sizing, assetsOf(byValue)),
+  };
+}
+
+/** The largest loan up to this principal that has no gap. */
+function lowerToGapless(leased: LeasedLot, closing: Closing, sizing: Sizing, principalAssets: bigint): bigint {
+  if (principalAssets === 0n) return 0n;
+  const file = loanFileOf(leased, closing, { ...sizing, principalAssets, reserveMonths: LOAN_TERMS.reserveMonths });
+  const deal = parseDeal("the loan", file).content;
+  const fundedAt = BigInt(raiseEndOf(deal));
+  const filed = makeOffer(deal);
+  // The application is judged by its file, and the creation by the chain.
+  const real = {
+    ...filed,
+    fundedAt,
+    lots: [offerLeasedLot(leased.collateral, leased.lease, leased.isRated, fundedAt)],
+  };
+  const limits = [filed, real].filter((offer) => measureOfferedGap(offer).assets > 0n).map(findGaplessDebt);
+  const assets = limits.reduce(min, principalAssets);
+  return assets - (assets % (STEP * 10n ** BigInt(leased.currency.decimals)));
 }
 
 /** A loan's deal file, and what it pays if it is drawn at noon of its closing day. An application has its `file` already. */

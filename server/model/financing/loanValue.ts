@@ -31,7 +31,10 @@ export function residualAt(
   return (from + (until - from) * (age % 1)) / 10_000;
 }
 
-export function bookValueAt(collateral: Collateral, timeAt: number): number {
+export function bookValueAt(
+  collateral: Pick<Collateral, "cost" | "commissionedAt" | "residualBps" | "indexFactor">,
+  timeAt: number,
+): number {
   return collateral.cost * Math.min(1, residualAt(collateral, timeAt) * collateral.indexFactor);
 }
 

@@ -1,5 +1,6 @@
 import { ZeroAddress, type Interface, type Log } from "ethers";
 
+import type { DebtTermsStructOutput } from "../../../types/facility/Facilities.ts";
 import { INTERFACES, releasedInterfaces } from "../contracts.ts";
 import type { Listing } from "./listing.ts";
 
@@ -27,4 +28,14 @@ export function rebuildCreation(logs: readonly Log[]): { call: string; listings:
     ownership.length > 0 ? "createWithOwnership" : debtTerms.length === 0 ? "createWithTerms" : "createWithDebtTerms";
   const terms = { letting, listings, datesAt, bonds };
   return { call: factory.encodeFunctionData(name, [settings, terms, ...debtTerms, ...ownership]), listings };
+}
+
+/** The call by which an older factory got the same terms from a deal that declared no owner. */
+export function encodeOwnerless(creation: string): string {
+  const factory: Interface = releasedInterfaces().facilities;
+  const [settings, terms, debtTerms] = factory.decodeFunctionData("createWithOwnership", creation) as unknown[];
+  const { floating, reserveBps, cutOffDayCount } = debtTerms as DebtTermsStructOutput;
+  return floating.length > 0 || reserveBps > 0n || cutOffDayCount > 0n
+    ? factory.encodeFunctionData("createWithDebtTerms", [settings, terms, debtTerms])
+    : factory.encodeFunctionData("createWithTerms", [settings, terms]);
 }

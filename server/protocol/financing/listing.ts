@@ -11,9 +11,12 @@ export interface Listing {
   readonly leaseId: bigint;
 }
 
+/** So many lots fit into the gas of one creation. A purchase reads each lease once more. */
+export const MAX_LISTED_COUNTS = { loan: 100, purchase: 94 };
+
 const NO_LETTING_RULES = { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
 
-/** The second argument of `createWithTerms`. A draw needs the lot's bond. Without `datesAt` the dates are monthly. */
+/** The second argument of `createWithOwnership`. A draw needs the lot's bond. Without `datesAt` the dates are monthly. */
 export function listedTerms(
   bonds: string,
   listings: readonly Listing[],

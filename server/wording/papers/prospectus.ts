@@ -49,6 +49,13 @@ const WITH_TIES = typedStruct("Prospectus", {
   VendorTie: members({ vendor: "string", kind: "string", isDisclosed: "bool", assets: "uint256", note: "string" }),
 });
 
+/** A wallet shows the members in their order, so these come first. */
+const WITH_ACCEPTED_RISKS = typedStruct("Prospectus", {
+  ...WITH_TIES.types,
+  Prospectus: [...members({ acceptedRisks: "AcceptedRisk[]" }), ...WITH_TIES.types["Prospectus"]!],
+  AcceptedRisk: members({ en: "string", ja: "string" }),
+});
+
 /** A prospectus is signed under the shortest type that holds it, so those of earlier releases keep their digests. */
 function typedOf(prospectus: Prospectus) {
   const annexes = { documents: prospectus.documents ?? [], budgets: prospectus.budgets ?? [] };
@@ -58,7 +65,9 @@ function typedOf(prospectus: Prospectus) {
     note: "",
     ...tie,
   }));
-  if (vendorTies.length > 0) return { struct: WITH_TIES, value: { ...prospectus, ...annexes, vendorTies } };
+  const whole = { ...prospectus, ...annexes, vendorTies };
+  if ((prospectus.acceptedRisks ?? []).length > 0) return { struct: WITH_ACCEPTED_RISKS, value: whole };
+  if (vendorTies.length > 0) return { struct: WITH_TIES, value: whole };
   return Object.values(annexes).some((rows) => rows.length > 0)
     ? { struct: WITH_ANNEXES, value: { ...prospectus, ...annexes } }
     : { struct: PROSPECTUS, value: prospectus };

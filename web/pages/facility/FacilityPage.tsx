@@ -18,7 +18,7 @@ import { HoldersTab } from "./HoldersTab.tsx";
 import { Cautions } from "./listing/Cautions.tsx";
 import { OverviewTab } from "./OverviewTab.tsx";
 import { PaymentsTab } from "./PaymentsTab.tsx";
-import { MissingProspectus } from "./prospectus/ProspectusSection.tsx";
+import { AcceptedRisks, MissingProspectus } from "./prospectus/ProspectusSection.tsx";
 import { VendorTies } from "./prospectus/VendorTies.tsx";
 import { ReportsTab } from "../../parts/servicing/ReportsTab.tsx";
 import { UseTab } from "./UseTab.tsx";
@@ -65,6 +65,7 @@ function Shown({ facility }: { facility: Facility }) {
   return (
     <InMoney of={{ decimalCount: facility.assetDecimalCount, unit: facility.assetSymbol }}>
       <FacilityHead facility={facility} />
+      {facility.state !== "Closed" && <AcceptedRisks facility={facility} />}
       {facility.arrears !== null && <ArrearsAlert arrears={facility.arrears} classes={facility.classes} />}
       <HolderNotes facility={facility} />
       <CostAlert facility={facility} />

@@ -12,8 +12,15 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { useDealSentence } from "../../signs.tsx";
 import { sponsorWords } from "./sponsorWords.ts";
 
+interface Props {
+  readonly deal: Deal;
+  /** The deal is refused for a table that is missing or too low. */
+  readonly isRefused: boolean;
+  readonly onWrite: (table: number[]) => void;
+}
+
 /** What a deal's table of call prices rules out or lacks, with a button that writes the proposed one. */
-export function CallPriceNotes({ deal, onWrite }: { deal: Deal; onWrite: (table: number[]) => void }) {
+export function CallPriceNotes({ deal, isRefused, onWrite }: Props) {
   const words = useWords(sponsorWords);
   const { language } = useLanguage();
   const sentence = useDealSentence();
@@ -23,7 +30,7 @@ export function CallPriceNotes({ deal, onWrite }: { deal: Deal; onWrite: (table:
       {[...warnOfBlockedRefinancing(deal), ...faults].map((text) => (
         <Warning key={text.en}>{sentence(text[language])}</Warning>
       ))}
-      {faults.length > 0 && explainUselessTable(deal) === undefined && (
+      {(isRefused || faults.length > 0) && explainUselessTable(deal) === undefined && (
         <Group>
           <Button variant="default" onClick={() => onWrite(proposeCallPrices(deal))}>
             {words.writeCallPrices}

@@ -15,17 +15,7 @@ import { useDealSentence } from "../../signs.tsx";
 import { useAttempt } from "../../action/useAttempt.ts";
 import { CallPriceNotes } from "./CallPriceNotes.tsx";
 import { inCurrency } from "./currencySwitch.ts";
-import {
-  CHOICES,
-  fileText,
-  firstTyped,
-  GROUPS,
-  isCallable,
-  readText,
-  textOf,
-  typedOf,
-  type Typed,
-} from "./dealText.ts";
+import { CHOICES, fileText, firstTyped, GROUPS, readText, textOf, typedOf, type Typed } from "./dealText.ts";
 import { SimulationPart } from "./SimulationPart.tsx";
 import { sponsorWords } from "./sponsorWords.ts";
 import { SubmitPart } from "./SubmitPart.tsx";
@@ -43,7 +33,8 @@ export function NewDeal({ startOn }: { startOn: string }) {
   const [file, setFile] = useState<string>();
   const { attempt, failure } = useAttempt();
   const text = useMemo(() => file ?? textOf(typed), [file, typed]);
-  const { deal, faults, summary, notes, yieldToWorst } = useMemo(() => readText(text), [text]);
+  const read = useMemo(() => readText(text), [text]);
+  const { deal, faults, summary, notes, yieldToWorst, refusals = [], acceptedRisks = [] } = read;
   const asTyped = useMemo(() => (file === undefined ? undefined : typedOf(file)), [file]);
   const toggle = () => {
     if (asTyped !== undefined) setTyped(asTyped);
@@ -78,14 +69,25 @@ export function NewDeal({ startOn }: { startOn: string }) {
               ))}
             </Alert>
           )}
+          {refusals.length > 0 && (
+            <Alert color="red" title={words.refused} data-testid="refusals">
+              {refusals.map((refusal) => (
+                <Text key={refusal.code} size="sm" style={{ overflowWrap: "anywhere" }}>
+                  {sentence(refusal[language])}
+                </Text>
+              ))}
+            </Alert>
+          )}
+          {acceptedRisks.map((risk) => (
+            <Warning key={risk.en}>{sentence(risk[language])}</Warning>
+          ))}
           {deal?.ownership && <Text size="sm">{OWNERSHIP_WORDS[deal.ownership][language]}</Text>}
           {yieldToWorst && <Warning>{sentence(yieldToWorst.text[language])}</Warning>}
           {deal !== undefined && (
             <CallPriceNotes
               deal={deal}
-              onWrite={(table) =>
-                file === undefined ? setTyped({ ...typed, callPrices: "table" }) : setFile(writeTableInto(file, table))
-              }
+              isRefused={refusals.some(({ code }) => code.endsWith("CallPrices"))}
+              onWrite={(table) => setFile(writeTableInto(text, table))}
             />
           )}
           {notes.map((note, index) => (
@@ -123,7 +125,7 @@ export function NewDeal({ startOn }: { startOn: string }) {
         </Stack>
       </Section>
       <SimulationPart key={text} text={deal && text} />
-      <SubmitPart text={text} deal={deal} />
+      <SubmitPart text={text} deal={deal} isRefused={refusals.length > 0} />
     </>
   );
 }
@@ -135,10 +137,9 @@ function DealForm({ typed, onChange }: { typed: Typed; onChange: (typed: Typed) 
     ...words.frequencies,
     ...words.calendars,
     ...words.costPayers,
-    ...words.callPrices,
   };
   const isForeign = typed.currency !== "USD";
-  const isHidden: Partial<Record<keyof Typed, boolean>> = { perDollar: !isForeign, callPrices: !isCallable(typed) };
+  const isHidden: Partial<Record<keyof Typed, boolean>> = { perDollar: !isForeign };
   const fieldOf = (name: keyof Typed) => {
     const data = CHOICES[name]?.map((value) => ({ value, label: labels[value] ?? value }));
     const input = {

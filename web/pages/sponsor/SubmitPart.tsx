@@ -26,7 +26,7 @@ import { documentWords } from "../../words/documents.ts";
 import { sponsorWords } from "./sponsorWords.ts";
 
 /** The accounts that a deal file does not name, and the submission. `deal` is undefined while the text has faults. */
-export function SubmitPart({ text, deal }: { text: string; deal: Deal | undefined }) {
+export function SubmitPart({ text, deal, isRefused }: { text: string; deal: Deal | undefined; isRefused: boolean }) {
   const words = useWords(sponsorWords);
   const { language } = useLanguage();
   const { account, viewer } = useWallet();
@@ -96,7 +96,7 @@ export function SubmitPart({ text, deal }: { text: string; deal: Deal | undefine
       <Group mt="sm" gap="sm">
         <ActionButton
           action={action}
-          disabled={deal === undefined || !viewer || !parties.every(({ address }) => isAddress(address))}
+          disabled={deal === undefined || isRefused || !viewer || !parties.every(({ address }) => isAddress(address))}
         />
         {!viewer && <Hint>{words.signInFirst}</Hint>}
       </Group>

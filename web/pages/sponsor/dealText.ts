@@ -1,5 +1,4 @@
 import { proposeCallPrices } from "../../../server/model/call/callPrices.ts";
-import { SAFE_FLOOR_BPS } from "../../../server/model/deal/exposures.ts";
 import { EXTRA_MONTHS } from "../../../server/model/deal/letting.ts";
 import { parseWithRepeats } from "../../../server/model/deal/repeats.ts";
 import { resolveDeal } from "../../../server/model/deal/resolve.ts";
@@ -25,7 +24,6 @@ export const CHOICES: Partial<Record<keyof Typed, readonly string[]>> = {
   currency: ["USD", "EUR", "JPY"],
   model: GPU_CATALOGUE.map(({ name }) => name),
   costPayer: ["operator", "lessee"],
-  callPrices: ["appraisal", "table"],
   paymentFrequency: ["monthly", "quarterly", "half-yearly"],
   calendar: ["US", "TARGET", "JP", "weekends", "none"],
 };
@@ -35,7 +33,7 @@ export const GROUPS = {
   deal: ["title", "ownership", "currency", "perDollar", "start", "termMonths"],
   hardware: ["model", "gpus", "country", "cost"],
   lease: ["rentPerGpuHour", "freeMonths", "stepDownPerYear", "dueDays", "costPayer"],
-  debt: ["principal", "coupon", "paymentFrequency", "calendar", "callableMonth", "callPrices"],
+  debt: ["principal", "coupon", "paymentFrequency", "calendar", "callableMonth"],
   protection: ["reserveMonths", "minDscr"],
 } as const satisfies Record<string, readonly (keyof Typed)[]>;
 
@@ -71,20 +69,19 @@ function typedIn(json: unknown) {
     currency: at("currency/code", at("currency")),
     perDollar: at("currency/perDollar", "1"),
     calendar: at("calendar", "none"),
-    callPrices: valueAt("callPricesBps") === undefined ? "appraisal" : "table",
     costPayer: valueAt("lots/0/lease/tripleNet") === true ? "lessee" : "operator",
   };
 }
 
 /** Whether the form's deal has an equity that a table of call prices could protect. */
-export function isCallable({ ownership, callableMonth }: Typed): boolean {
+function isCallable({ ownership, callableMonth }: Typed): boolean {
   return ownership === "purchase" && String(callableMonth).trim() !== "";
 }
 
 /** The form's file. Its table of call prices follows every change of the other fields. */
 export function fileOf(typed: Typed): object {
   const file = writeTerms(typed);
-  const callPricesBps = typed.callPrices === "table" && isCallable(typed) ? proposeFor(file) : undefined;
+  const callPricesBps = isCallable(typed) ? proposeFor(file) : undefined;
   return { ...file, ...(callPricesBps && { callPricesBps }) };
 }
 
@@ -120,7 +117,6 @@ function writeTerms(typed: Typed): object {
     reserveMonths,
     minDscr,
     ...(String(callableMonth).trim() !== "" && { callableMonth }),
-    auction: { floorBps: SAFE_FLOOR_BPS },
     letting: { extraMonths: EXTRA_MONTHS },
   };
 }

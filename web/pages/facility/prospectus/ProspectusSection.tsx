@@ -32,6 +32,22 @@ export function MissingProspectus({ facility: { address } }: { facility: Facilit
   );
 }
 
+/** What the prospectus states first. It is known, and shown, before the sponsor has published one. */
+export function AcceptedRisks({ facility: { address } }: { facility: Facility }) {
+  const { data } = useApiQuery("/v1/facilities/:address/prospectus", { params: { address } });
+  return <RisksAlert risks={data?.acceptedRisks} />;
+}
+
+function RisksAlert({ risks = [] }: { risks: Prospectus["acceptedRisks"] }) {
+  const words = useWords(prospectusWords);
+  const { language } = useLanguage();
+  return risks.map((risk) => (
+    <Alert key={risk.en} color="red" mb="sm" role="note" title={words.readFirst} data-testid="accepted-risk">
+      {risk[language]}
+    </Alert>
+  ));
+}
+
 /** Sponsors write in any language, and do not say in which. */
 function isEnglish({ summary, risks }: Prospectus): boolean {
   const text = [summary, ...risks.map((risk) => risk.text)].join(" ");
@@ -61,6 +77,7 @@ export function ProspectusSection({ facility }: { facility: Facility }) {
           versions.find((one) => one.digest === chosen) ?? versions[0]!;
         return (
           <Stack gap="md" data-testid="prospectus" style={{ overflowWrap: "anywhere" }}>
+            <RisksAlert risks={prospectus.acceptedRisks} />
             <Parts facility={facility} prospectus={prospectus} />
             <VendorTiesPart facility={facility} ties={prospectus.vendorTies} />
             <BudgetPart budgets={prospectus.budgets} />
