@@ -40,7 +40,7 @@ export function demandDirectCreation(deal: Deal): void {
   if (risk !== undefined)
     throw new Failure(
       "Deal_NeedsProspectus",
-      `the deal accepts a risk that its prospectus must state first, and this command cannot see to that; have the sponsor submit the file with: rackbond sponsor apply. ${risk.en}`,
+      `the deal accepts a risk that its prospectus must state first, and this command cannot see to that; have the sponsor submit the file with: rackbond sponsor submit. ${risk.en}`,
     );
 }
 
