@@ -70,6 +70,7 @@ describe("api", () => {
       `/v1/facilities/${ADDRESS}/outcomes`,
       `/v1/facilities/${ADDRESS}/pool`,
       `/v1/facilities/${ADDRESS}/auctions`,
+      `/v1/facilities/${ADDRESS}/scheduled-calls`,
       `/v1/facilities/${ADDRESS}/senior-fees`,
       `/v1/facilities/${ADDRESS}/energy?month=2026-03`,
       `/v1/facilities/${ADDRESS}/implementations`,

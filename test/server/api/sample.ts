@@ -18,7 +18,7 @@ import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { figuresOf } from "../../../server/readmodel/telemetry/figures.ts";
 import { usesOf } from "../../../server/readmodel/telemetry/lastHour.ts";
 import { sampleAbsence, sampleAudit } from "./sampleAudit.ts";
-import { deadlinesAt, NOW_AT } from "./sampleDeadlines.ts";
+import { deadlinesAt, NOW_AT, SCHEDULED_CALL } from "./sampleDeadlines.ts";
 import { sampleCapital } from "./sampleCapital.ts";
 import { sampleReport, sampleReportFacts } from "./sampleReport.ts";
 import { samplePower } from "./samplePower.ts";
@@ -325,6 +325,7 @@ export function sampleSources(replaced: Partial<Sources & Sinks> = {}): Sources 
     reportFacts: (address, month) =>
       give(known(address) && month === sampleReport.month ? sampleReportFacts(facility) : undefined),
     deadlines: () => give(deadlinesAt(NOW_AT).filter(({ kind }) => kind === "RatingExpiring")),
+    scheduledCalls: (address) => give(known(address) ? [SCHEDULED_CALL] : undefined),
     isFacility: (address) => give(known(address)),
     head: () => give({ number: 99n, hash: HASH }),
     chainId: () => 31_337,

@@ -3,6 +3,7 @@ import { encodeBytes32String, id, toBeHex } from "ethers";
 import { days } from "../../../server/readmodel/deadlines/duty.ts";
 import type { Deal, Facts } from "../../../server/readmodel/deadlines/facts.ts";
 import { deadlinesFrom } from "../../../server/readmodel/deadlines/sources.ts";
+import type { ScheduledCall } from "../../../server/schemas/workout.ts";
 
 // Facts in which every clock runs. They have only the fields that the rules read.
 
@@ -41,6 +42,7 @@ export const DEAL: Deal = {
   isPurchase: false,
   standstill: { untilAt: null, leftSec: days(180) },
   lowDscr: null,
+  agent: undefined,
   lotIds: new Set(["1", "2"]),
   undrawnLotIds: [],
   agreedClass: 0,
@@ -106,6 +108,20 @@ const proposal = {
   contract: "gate",
   signature: "freeze()",
 };
+export const SCHEDULED_CALL: ScheduledCall = {
+  eventId: "3",
+  operationId: id("3") as ScheduledCall["operationId"],
+  proposer: OFFICE,
+  name: "offerLot",
+  lotId: "1",
+  assets: "5",
+  scheduledAt: day(0),
+  readyAt: day(7),
+  expiresAt: day(14),
+  verdict: "Passes",
+  refusalCode: null,
+  mustCancel: false,
+};
 const valid = { asOfAt: day(0), maxAgeSec: String(days(400)) };
 
 const FACTS: Some<Facts> = {
@@ -154,6 +170,8 @@ const FACTS: Some<Facts> = {
     { ...proposal, eventId: "2", operationId: id("2"), state: "Ready", readyAt: day(0), expiresAt: day(7) },
     { ...proposal, eventId: "1", operationId: id("1"), state: "Expired", readyAt: day(-8), expiresAt: day(-1) },
   ],
+  pendingCalls: [],
+  administrators: [OFFICE],
   relatedByTerms: new Set(),
   ratings: [{ args: { lessee: LESSEE, rating: valid } }],
   curves: [{ args: { modelId: H100, curve: { ...valid, referenceWad: "1" } } }],

@@ -11,7 +11,8 @@ import { domainOf, structOf } from "../../../server/protocol/typed.ts";
 import { waitText } from "../../../server/protocol/waits.ts";
 import { Leases__factory } from "../../../types/factories/lease/Leases__factory.ts";
 import { actorsOf } from "../../../world/actors.ts";
-import { createdIn, facilitySettings } from "../../../world/facility.ts";
+import { facilitySettings } from "../../../world/facility.ts";
+import { createLoan } from "../../worlds/loans.ts";
 import { fixDay } from "../../../world/quotes.ts";
 import { cashOf } from "../../../world/statement.ts";
 import {
@@ -315,7 +316,7 @@ describe("keeper", function () {
         firstPaymentAt: FEBRUARY_AT + 40 * DAY_SEC,
       });
       const admin = contractsAt(deployment.addresses, cast.admin.connect(stage.provider));
-      const { facility: address, classTokens } = createdIn(await send(admin.facilities.create(settings)));
+      const { facility: address, classTokens } = await createLoan(admin, settings, cast.equity);
       const facilities = [{ address, classTokens, prices: [], markets: [] }];
       const said = await waits(SETTLED_AT, startKeeper(stage.contracts, { ...deployment, facilities }));
       expect(said).to.deep.equal([`payment 0 of ${address}: the facility makes no payments in the state Raising`]);

@@ -4,7 +4,7 @@ import { id, ZeroAddress } from "ethers";
 import { startKeeper, type KeeperOptions } from "../../../server/keeper/keeper.ts";
 import { send, type Contracts } from "../../../server/protocol/contracts.ts";
 import { Valuation__factory } from "../../../types/factories/valuation/Valuation__factory.ts";
-import { createdIn, facilitySettings } from "../../../world/facility.ts";
+import { createdIn, facilitySettings, PLAIN_DEBT } from "../../../world/facility.ts";
 import {
   FREE,
   hour,
@@ -74,7 +74,9 @@ describe("the keeper of values", function () {
     const letting = { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
     const terms = { letting, listings: [{ lotId: FREE, leaseId: 0 }], datesAt: [], bonds: ZeroAddress };
     const { facility, classTokens } = createdIn(
-      await send(s.as(s.cast.admin).facilities.createWithTerms(settings, terms)),
+      await send(
+        s.as(s.cast.admin).facilities.createWithOwnership(settings, terms, PLAIN_DEBT, false, s.cast.operator),
+      ),
     );
     const facilities = [{ address: facility, classTokens, prices: [], markets: [] }];
     await startKeeper(s.contracts, { ...s.deployment, facilities }).run(

@@ -9,7 +9,8 @@ import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { FACILITY_STATES } from "../../../server/protocol/deal.ts";
 import { waitText, type Wait } from "../../../server/protocol/waits.ts";
 import { TestStable__factory } from "../../../types/factories/mocks/TestStable__factory.ts";
-import { createdIn, facilitySettings } from "../../../world/facility.ts";
+import { facilitySettings } from "../../../world/facility.ts";
+import { createLoan } from "../../worlds/loans.ts";
 import { FIRST_EPOCH, FIRST_PAYMENT_AT, readingOf, startStage, wire, type Stage } from "../../worlds/withOracles.ts";
 
 const LAST = FIRST_EPOCH + 743n;
@@ -140,7 +141,7 @@ describe("the keeper and a facility", function () {
       firstPaymentAt: raiseUntilAt + 30 * DAY_SEC,
     });
     const admin = contractsAt(deployment.addresses, cast.admin.connect(stage.provider));
-    const { facility, classTokens } = createdIn(await send(admin.facilities.create(settings)));
+    const { facility, classTokens } = await createLoan(admin, settings, cast.equity);
     const keeper = warden({ ...deployment, facilities: [{ address: facility, classTokens, prices: [], markets: [] }] });
     expect(await verbs(keeper, raiseUntilAt - 60)).not.to.include("declareFailed");
     expect(await verbs(keeper, raiseUntilAt + 60), "within the hour").not.to.include("declareFailed");
@@ -155,9 +156,9 @@ describe("the keeper and a facility", function () {
     const dates = { raiseUntilAt, firstPaymentAt: raiseUntilAt + 90 * DAY_SEC };
     const settings = facilitySettings(deployment.addresses, cast, { ...offering, ...dates });
     const classes = settings.classes.map((one) => ({ ...one, terms: { ...one.terms, minimumAssets: 10n ** 8n } }));
-    const as = (wallet: typeof cast.admin) => contractsAt(deployment.addresses, wallet.connect(stage.provider));
-    const { facility, classTokens } = createdIn(await send(as(cast.admin).facilities.create({ ...settings, classes })));
     const investor = cast.investors[0]!;
+    const as = (wallet: typeof cast.admin) => contractsAt(deployment.addresses, wallet.connect(stage.provider));
+    const { facility, classTokens } = await createLoan(as(cast.admin), { ...settings, classes }, investor);
     await send(coin().mint(investor.address, 10n ** 9n));
     await send(
       coin()

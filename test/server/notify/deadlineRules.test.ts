@@ -18,7 +18,18 @@ import { checkCommand } from "../../../server/schemas/deadlineCommands.ts";
 import { DEADLINE_KINDS, type Deadline } from "../../../server/schemas/deadlines.ts";
 import { commandLine } from "../../../server/wording/deadlineWords.ts";
 import { sampleSources } from "../api/sample.ts";
-import { dayAt, deadlinesAt, DEAL, LEASE, LESSEE, NOW_AT, OFFICE, OPERATOR, SPONSOR } from "../api/sampleDeadlines.ts";
+import {
+  dayAt,
+  deadlinesAt,
+  DEAL,
+  LEASE,
+  LESSEE,
+  NOW_AT,
+  OFFICE,
+  OPERATOR,
+  SCHEDULED_CALL,
+  SPONSOR,
+} from "../api/sampleDeadlines.ts";
 import { testConfig } from "../testConfig.ts";
 
 const API = "https://portal.example";
@@ -85,7 +96,29 @@ const pausesAt = (nowAt: number, leftAssets: string, leases = [LEASE as object],
     ],
   }).filter(({ kind }) => kind === "PauseBorrowing");
 const shortOracleBonds = [{ signer: OFFICE, assets: "9", unbondingAssets: "9", requiredAssets: "9" }];
+const AGENT = { asset: SPONSOR, auctions: [], listed: [], acceleration: undefined };
+const breachOf = (trigger: "Ltv" | "Coverage") => ({ trigger, subjectId: "2", openedAt: String(NOW_AT) });
+const wrong = (eventId: string) => ({ ...SCHEDULED_CALL, eventId, verdict: "TooFar" as const, mustCancel: true });
+const ofAgent = deadlinesAt(NOW_AT, {
+  deals: [
+    {
+      ...DEAL,
+      state: "EarlyAmortisation",
+      breaches: [breachOf("Ltv"), breachOf("Coverage")],
+      agent: {
+        ...AGENT,
+        acceleration: "Passes",
+        auctions: [{ lotId: "3", endsAt: String(dayAt(10)), floorAssets: "5" }],
+        listed: [{ lotId: "2", leaseId: "2", liveId: "7" }],
+      },
+    },
+  ],
+  pendingCalls: [
+    { facility: DEAL.address, lotIds: [], usualCount: 2, calls: [SCHEDULED_CALL, wrong("4"), wrong("5")] },
+  ],
+});
 const ALL = [
+  ...ofAgent,
   ...pausesAt(NOW_AT, "3000"),
   ...deadlinesAt(NOW_AT, { shortOracleBonds }),
   ...deadlinesOf(
@@ -140,6 +173,26 @@ describe("deadlines: the rules", () => {
     }));
     const ready = deadlinesAt(NOW_AT, { addresses, proposals }).filter(({ kind }) => kind === "ProposalReady");
     expect(ready.map(({ target }) => target)).to.deep.equal(["0x12345678"]);
+  });
+
+  it("tell the agent of a dark lot and of a lot that is let again, but remind it of neither", () => {
+    const told = ofAgent.filter(({ kind }) => kind === "Casualty" || kind === "ListedLeaseEnd");
+    expect(told.map(({ severity, command }) => `${severity} ${command![1]}`)).to.deep.equal([
+      "notice offer",
+      "notice release-lost",
+    ]);
+  });
+
+  it("tell a borrower in early amortisation to cure the one breach that lets the agent enforce", () => {
+    const cures = ofAgent.filter(({ kind }) => kind === "CurePeriod").map(({ otherwise }) => otherwise.en);
+    expect(cures).to.have.length(1);
+    expect(cures[0]).to.contain("the security agent can schedule");
+  });
+
+  it("say of a stuck date that it runs without frozen money, but not on older contracts", () => {
+    const deals = [{ ...DEAL, isStuck: true }];
+    expect(on(45, "stuck", { deals })!.otherwise.en).to.contain("runs without its money from 2026-07-30");
+    expect(on(45, "stuck", { deals, addresses: { vault: OFFICE } })!.otherwise.en).not.to.contain("runs without");
   });
 
   it("give every kind, under different ids and in whole sentences", () => {

@@ -126,7 +126,7 @@ describe("a deal with debt terms and a rent in steps", () => {
     const scheduledWad = [3n, 2n, 1n, 0n].map((count) => (count * WAD) / 4n);
     const terms = { ...senior.terms, principalKind: 1, dayCount: 2, couponBps: 300, termMonthCount: 4, scheduledWad };
     const letting = { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
-    const creation = as(cast.admin).facilities.createWithDebtTerms(
+    const creation = as(cast.admin).facilities.createWithOwnership(
       { ...usual, asset: yen, reserveTargetAssets: 400_000n * WAD, classes: [{ ...senior, terms }, usual.classes[1]!] },
       { letting, listings: [{ lotId: LOT_ID, leaseId }], datesAt: DATES_AT, bonds: ZeroAddress },
       {
@@ -135,6 +135,8 @@ describe("a deal with debt terms and a rent in steps", () => {
         reserveFloorAssets: 100_000n * WAD,
         cutOffDayCount: 15,
       },
+      false,
+      cast.operator,
     );
     const { facility, classTokens } = createdIn(await send(creation));
     address = facility;

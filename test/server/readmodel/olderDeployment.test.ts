@@ -209,7 +209,9 @@ describe("the API on a deployment of 0.10.0", () => {
     const { cast, deployment } = world;
     const deal = { name: "Late", symbol: "L", seniorAssets: 600n * USD, costAssets: 1_000n * USD };
     const dates = { raiseUntilAt: START_AT + 10 * DAY_SEC, firstPaymentAt: START_AT + 40 * DAY_SEC };
-    await send(as(cast.admin).facilities.create(facilitySettings(deployment.addresses, cast, { ...deal, ...dates })));
+    await send(
+      as(cast.admin).released!.facilities.create(facilitySettings(deployment.addresses, cast, { ...deal, ...dates })),
+    );
     await program.follow();
     const { items } = await getJson<Page<Facility>>(program, "/v1/facilities");
     const outcomes: Record<string, string> = {};

@@ -251,7 +251,7 @@ describe("a running facility, as its sponsor sees it", () => {
       await send(as(cast.operator).registry.registerLot(1, id(lot.model.name), 2, costAssets, at("04-17"), id("lot")));
       await send(as(cast.auditor).registry.attest(lot.lotId, 3, at("12-31"), id("inventory")));
       const dates = { raiseUntilAt: at("04-30"), firstPaymentAt: at("07-12") };
-      const creation = as(cast.admin).facilities.createWithDebtTerms(
+      const creation = as(cast.admin).facilities.createWithOwnership(
         facilitySettings(addresses, cast, { name: "Late", symbol: "L", seniorAssets, costAssets, ...dates }),
         {
           letting: { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 },
@@ -260,6 +260,8 @@ describe("a running facility, as its sponsor sees it", () => {
           bonds: ZeroAddress,
         },
         { ...PLAIN_DEBT, cutOffDayCount: 40 },
+        false,
+        cast.equity,
       );
       address = createdIn(await send(creation)).facility;
       expect(await status()).to.contain("Payment dates run from the end of the draws");

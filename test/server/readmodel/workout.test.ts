@@ -253,7 +253,7 @@ describe("deals in trouble, as holders see them", () => {
     inWorld(false);
 
     it("does not trade a loan's equity, and keeps exact books through a casualty and a payoff", async () => {
-      const { equity, operator } = world.cast;
+      const { admin, equity } = world.cast;
       const { address, classTokens, lotIds, facility, draw } = await createLoan();
       await draw();
       expect(await shown(address)).to.include({ ownership: "loan", borrower: equity.address });
@@ -261,10 +261,11 @@ describe("deals in trouble, as holders see them", () => {
       await expectNoTrade("LR", "the borrower's own stake");
 
       await send(facility.declareCoverage(lotIds[0]!, await now()));
-      await give(operator, address);
+      // The new facility has no roles, so the call is the administrator's.
+      await give(admin, address);
       // Half of the pool is lost, so the price is the net debt.
       const price = formatAssets(await facility.netDebtAssets(), 6);
-      await send(as(operator).facility(address).releaseLost(lotIds[0]!, MaxUint256));
+      await send(as(admin).facility(address).releaseLost(lotIds[0]!, MaxUint256));
       await expectExact(address);
       expect(await told("LossSettled", address)).to.contain(
         `lot ${lotIds[0]} with ${price.replace(/(\d{3}\.\d\d)\d*/, ",$1").replace(".00", "")} tUSD`,
