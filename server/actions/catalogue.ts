@@ -39,10 +39,13 @@ import { allowMove } from "./operator/refinancing.ts";
 import { buyPledgedLot, purchaseLeasedLot } from "./operator/sales.ts";
 import { registerSite } from "./operator/sites.ts";
 import { setCurve } from "./staff/curve.ts";
+import { giveRoles } from "./staff/facilityRoles.ts";
 import { cancelProposal, executeProposal } from "./staff/proposals.ts";
 import { rateLessee } from "./staff/rating.ts";
 import { ruleOnDispute } from "./staff/ruling.ts";
+import { accelerate } from "./workout/acceleration.ts";
 import { releaseLost } from "./workout/lostLot.ts";
+import { offerLot } from "./workout/offer.ts";
 import { payOff } from "./workout/payoff.ts";
 import { standstill } from "./workout/standstill.ts";
 
@@ -115,9 +118,12 @@ export const CATALOGUE: readonly Action[] = [
   executeProposal,
   cancelProposal,
   ruleOnDispute,
+  giveRoles,
 
   // workout
   standstill,
   payOff,
+  offerLot,
+  accelerate,
   releaseLost,
 ];

@@ -42,7 +42,7 @@ export const DESCRIPTIONS = {
   sponsor:
     "submit a deal, follow its approval and its raise, draw, and watch its payments; also for its operator and the staff",
   staff: "see what waits for the staff; rate lessees, set value curves and rule on disputes",
-  workout: "handle a deal in trouble: give it time, pay it off, or settle a lost lot",
+  workout: "handle a deal in trouble: give it time, pay it off, offer its lots, accelerate it, or settle a lost lot",
 };
 
 export type CommandName = keyof typeof DESCRIPTIONS;

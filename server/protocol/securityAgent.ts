@@ -101,8 +101,8 @@ export async function findMisassigned(
 
 export function describeMissingRoles(facility: string): Refusal {
   return new Refusal("Agent_NoRoles", {
-    en: `The security agent does not have its powers over the facility ${facility}, so nobody may subscribe yet. Have the administrator run "rackbond staff give-roles --facility ${facility}".`,
-    ja: `担保エージェントに案件${facility}の権限が設定されていないため、まだ申し込めません。管理者が rackbond staff give-roles --facility ${facility} を実行してください。`,
+    en: `The security agent does not have its powers over the facility ${facility}, and nobody may subscribe until it has. Have the administrator run "rackbond staff give-roles --facility ${facility}".`,
+    ja: `担保エージェントに案件${facility}の権限が設定されていません。設定されるまでは申込もできません。管理者が rackbond staff give-roles --facility ${facility} を実行してください。`,
   });
 }
 

@@ -8,7 +8,7 @@ import { KEEPER_STATUS_PATH, KeeperStatusSchema, type KeeperStatus } from "../sc
 import { TIMEOUT_MS, serverAt, type Server } from "./asking.ts";
 import { firmsOf } from "./cards.ts";
 import { judgeCertificates, listPorts, readCertificates } from "./certificates.ts";
-import { bondFindings, gasFindings, readGasKeys, reportFindings, roleFinding, type GasKey } from "./contracts.ts";
+import { bondFindings, gasFindings, readGasKeys, reportFindings, listRoleFindings, type GasKey } from "./contracts.ts";
 import { differenceFindings } from "./differences.ts";
 import { ORACLE_CHECK, checked, type CheckLine, type Finding } from "./findings.ts";
 import { checkKeepers, listKeepers } from "./keepers.ts";
@@ -237,6 +237,6 @@ async function prepareChecks(target: Target, facts: Facts, unknown: Set<string>)
   checks.Reports = () => reportFindings(network, portal?.newest, isQuorumLost);
   checks.Bonds = () => bondFindings(network, watched);
   checks.Gas = async () => gasFindings(await gasKeys!);
-  checks.Roles = () => roleFinding(network, portal?.server);
+  checks.Roles = () => listRoleFindings(network, portal?.server);
   return checks;
 }

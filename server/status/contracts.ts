@@ -14,7 +14,9 @@ import { ZERO_BYTES32 } from "../protocol/bytes.ts";
 import { utcText } from "../protocol/calendar.ts";
 import { answerOr } from "../protocol/contracts.ts";
 import { counted } from "../protocol/plural.ts";
+import { isOlderSystem } from "../protocol/released.ts";
 import { Address, U64 } from "../protocol/schemaTypes.ts";
+import { readSeatAmong } from "../protocol/securityAgent.ts";
 import { epochEndAt } from "../protocol/units.ts";
 import type { Finding } from "./findings.ts";
 import type { Server } from "./asking.ts";
@@ -22,6 +24,7 @@ import { namesOf, spanText, type Firm, type Network } from "./network.ts";
 import { shortOracleBondsOf } from "./oracleBonds.ts";
 import type { NewestReport } from "./portal.ts";
 import { describeDeadline } from "./quorum.ts";
+import { listAgentFindings } from "./securityAgent.ts";
 
 // What the chain says about reports, bonds, gas and roles.
 
@@ -209,13 +212,24 @@ const RolesSchema = Type.Object({
 });
 const MAX_ADMIN_COUNT = 20;
 
-/** The portal names the administrators, because a search of all events grows with the chain. The chain confirms them. */
-export async function roleFinding({ contracts }: Network, portal: Server | undefined): Promise<Finding> {
-  const { roleId } = ROLES.ADMIN;
+/** The portal names the holders, because a search of all events grows with the chain. The chain confirms them. */
+export async function listRoleFindings(network: Network, portal: Server | undefined): Promise<Finding[]> {
   const roles = await portal?.get("/v1/access/roles?limit=200", RolesSchema);
-  const named = roles?.items.find((role) => role.roleId === String(roleId))?.members.slice(0, MAX_ADMIN_COUNT) ?? [];
+  const listNamed = ({ roleId }: { roleId: bigint }) =>
+    roles?.items.find((role) => role.roleId === String(roleId))?.members.map(({ account }) => account) ?? [];
+  const admins = listNamed(ROLES.ADMIN).slice(0, MAX_ADMIN_COUNT);
+  const handOver = await handOverFinding(network, admins);
+  // A portal that knows no administrator is missing or late, and that finding says so.
+  if (admins.length === 0 || isOlderSystem(network.deployment.addresses)) return [handOver];
+  const seat = await readSeatAmong(network, listNamed(ROLES.ENFORCER));
+  const facilities = network.deployment.facilities.map(({ address }) => address);
+  return [handOver, ...(await listAgentFindings(network, seat, facilities))];
+}
+
+async function handOverFinding({ contracts }: Network, named: readonly string[]): Promise<Finding> {
+  const { roleId } = ROLES.ADMIN;
   const confirmed = await Promise.all(
-    named.map(async ({ account }) => {
+    named.map(async (account) => {
       const { isMember, executionDelay } = await contracts.authority.hasRole(roleId, account);
       return isMember ? [{ account, delaySec: Number(executionDelay) }] : [];
     }),

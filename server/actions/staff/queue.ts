@@ -1,5 +1,6 @@
 import { getAddress } from "ethers";
 
+import { findAgentFunction } from "../../protocol/scheduledCalls.ts";
 import type { Operation } from "../../schemas/access.ts";
 import type { CredentialRequest } from "../../schemas/credentials.ts";
 import { checkCommand } from "../../schemas/deadlineCommands.ts";
@@ -7,8 +8,10 @@ import type { Deadline } from "../../schemas/deadlines.ts";
 import { countryName } from "../../wording/countries.ts";
 import type { ActionContext } from "../action.ts";
 import { clausesOf } from "../sponsor/callWords.ts";
+import { listRoleItems } from "./facilityRoles.ts";
 import { inputOf, modelNameOf } from "./inputs.ts";
 import { unfrozenWarnings } from "./lostWallet.ts";
+import { buildExecution } from "./queuedCalls.ts";
 import { dealItems } from "./queuedDeals.ts";
 import type { QueueItem } from "./queueItem.ts";
 
@@ -24,6 +27,12 @@ const KINDS: Partial<Record<Deadline["kind"], QueueItem["kind"]>> = {
   Dispute: "dispute",
   LeaseDefault: "standstill",
   StandstillEnding: "standstill",
+  ListedLeaseEnd: "workout",
+  Acceleration: "workout",
+  AuctionEnding: "workout",
+  Casualty: "workout",
+  CallScheduled: "workout",
+  CallToCancel: "workout",
 };
 
 const EXECUTE = {
@@ -48,11 +57,24 @@ export async function queueOf(
   const own = viewer === undefined ? undefined : { ...chain, account: getAddress(viewer) };
   const items =
     own === undefined ? [] : [...(await admissionItems(own, apiUrl)), ...(await dealItems(own, apiUrl, proposals))];
+  items.push(...(await listRoleItems(chain, proposals)));
   const dealsProposalIds = items.flatMap(({ proposalIds = [] }) => proposalIds);
   for (const deadline of deadlines) {
     const item = itemOf(checkCommand(deadline, { portal: apiUrl }));
-    if (deadline.kind === "ProposalReady") {
-      const proposal = proposals.find(({ operationId }) => operationId === deadline.target);
+    const proposal = proposals.find(({ operationId }) => operationId === deadline.target);
+    if (["CallScheduled", "CallToCancel"].includes(deadline.kind) && proposal !== undefined) {
+      // The agent has no other item for a call that could not take effect, and should withdraw it.
+      const accounts = [...item.accounts, ...(deadline.kind === "CallToCancel" ? [proposal.caller] : [])];
+      const { operationId: id } = proposal;
+      items.push({
+        ...item,
+        accounts,
+        commands: [
+          ["govern", "show", id],
+          ["staff", "cancel", "--proposal", id],
+        ],
+      });
+    } else if (deadline.kind === "ProposalReady") {
       if (proposal !== undefined && !dealsProposalIds.includes(proposal.operationId))
         items.push(await proposalItem(chain, item, proposal, deadlines));
     }
@@ -87,13 +109,20 @@ function itemOf(deadline: Deadline): QueueItem {
 async function proposalItem(
   chain: Omit<ActionContext, "account">,
   item: QueueItem,
-  { operationId, target, callData, state }: Operation,
+  proposal: Operation,
   deadlines: readonly Deadline[],
 ): Promise<QueueItem> {
+  const { operationId, target, callData, state } = proposal;
   const call = { to: target, data: callData };
   const verb = (name: string) => ["staff", name, "--proposal", operationId];
   const isReady = state === "Ready";
   const shared = { ...item, state: isReady ? "ready" : "waiting", proposalIds: [operationId] } as const;
+  if (item.role === "agent" && findAgentFunction(callData) !== undefined)
+    return {
+      ...shared,
+      kind: "workout",
+      commands: [...(isReady ? [await buildExecution(chain, proposal)] : []), verb("cancel")],
+    };
   const input = inputOf(chain, call);
   if (input === undefined)
     return {

@@ -9,6 +9,7 @@ export const QUEUE_KINDS = {
   curve: { en: "Curve", ja: "価値曲線" },
   dispute: { en: "Dispute", ja: "異議" },
   standstill: { en: "Standstill", ja: "スタンドスティル" },
+  workout: { en: "Collateral", ja: "担保" },
   other: { en: "Other", ja: "その他" },
 };
 

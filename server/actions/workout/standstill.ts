@@ -3,10 +3,10 @@ import { MAX_STANDSTILL_DAYS, PAYING_STATES } from "../../protocol/deal.ts";
 import { idsUpTo, readInPages } from "../../protocol/pages.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
-import { chainTimeAt, defineAction, stepOf, type ActionContext } from "../action.ts";
+import { chainTimeAt, defineAction, stepOf, type ActionContext, type CallStep } from "../action.ts";
 import { unpaidOf } from "../due/arrears.ts";
 import { wholeField } from "../fields.ts";
-import { amount, figureText, time } from "../figures.ts";
+import { amount, figureText, time, type Text } from "../figures.ts";
 import { FACILITY, facilityField, ONLY_ONE } from "../operator/financing.ts";
 import { lenderNamed } from "../operator/lenders.ts";
 import { demandRole, demandState, demandWorkout } from "./access.ts";
@@ -80,13 +80,23 @@ export const standstill = defineAction({
         { label: WORDS.until, before: runningSec > 0n ? time(formerUntilAt) : null, after: time(untilAt) },
         { label: WORDS.left, before: days(unusedSec - runningSec), after: days(leftSec) },
       ],
-      warnings: isEnding
-        ? [WORDS.ended, ...(await uncuredLeaseIds(context, address, nowAt)).map(WORDS.uncured)]
-        : [WORDS.granted, WORDS.doubt],
+      warnings: isEnding ? (await planStandstillEnd(context, address)).warnings : [WORDS.granted, WORDS.doubt],
       preview: { facility: address, untilAt, leftSec },
     };
   },
 });
+
+/** The step that ends a facility's standstill, and what follows from it. */
+export async function planStandstillEnd(
+  context: ActionContext,
+  address: string,
+): Promise<{ steps: CallStep[]; warnings: Text[] }> {
+  const uncuredIds = await uncuredLeaseIds(context, address, await chainTimeAt(context));
+  return {
+    steps: [await stepOf(WORDS.end, context.contracts.facility(address).standstill.populateTransaction(0))],
+    warnings: [WORDS.ended, ...uncuredIds.map(WORDS.uncured)],
+  };
+}
 
 /** The leases that pay a facility, and have an invoice unpaid beyond its cure period. */
 async function uncuredLeaseIds({ contracts }: ActionContext, address: string, nowAt: bigint): Promise<bigint[]> {

@@ -3,6 +3,7 @@ import { clausesOf } from "../../actions/sponsor/callWords.ts";
 import { unfrozenWarnings } from "../../actions/staff/lostWallet.ts";
 import { isBondCheck } from "../../protocol/bondChecks.ts";
 import { printable } from "../../protocol/printable.ts";
+import { describeDelayedCall } from "./agentCalls.ts";
 import { attestationInWords } from "./attestations.ts";
 import type { Governance, OfficeCall } from "./authority.ts";
 import { unsafeLendingWords } from "./lending.ts";
@@ -14,7 +15,7 @@ const NEW_BUSINESS =
   "This call begins new business on contracts of version 0.10.0 or earlier, which have known losses. Do not sign it, and cancel its proposal if that is open.";
 
 /**
- * The sentences of a facility's creation or unwinding, an attested lot, a model, a curve, a safeguard, or an unsafe
+ * The sentences of a facility's creation or unwinding, the agent's call, an attested lot, a model, a curve, a safeguard, or an unsafe
  * recovery or market, by their labels; undefined for other calls.
  */
 export async function inWordsOf(
@@ -33,6 +34,8 @@ export async function inWordsOf(
         Safeguard:
           "Makes this hour and those before it permanent, so that former oracles cannot halt telemetry with them. Anyone may do that.",
       };
+    const delayed = await describeDelayedCall(governance, call);
+    if (delayed !== undefined) return delayed;
     const unwound = unwoundBy(governance, call);
     if (unwound !== undefined) return await unwindingInWords(governance, unwound);
     const attested = await attestationInWords(governance, call);

@@ -2,9 +2,11 @@ import { inTurn } from "../../chain/events.ts";
 import { ROLES, delayText } from "../../deploy/governance.ts";
 import { Failure } from "../../base/failure.ts";
 import { isBondCheck } from "../../protocol/bondChecks.ts";
+import { findDelayedFunction, findTwinCall, judgeDelayedCall } from "./agentCalls.ts";
 import {
   accessOf,
   isOpen,
+  proposalId,
   proposalsOf,
   proposalsWith,
   type Governance,
@@ -40,7 +42,7 @@ export async function showProposal(governance: Governance, id: string, flags: Se
 export function execution(ids: readonly string[], flags: SearchFlags): Intent {
   return async (governance, from) => {
     // An appointment brings along those checks that can be made.
-    const named = await proposalsBy(governance, ids, flags);
+    const named = await addTwins(governance, await proposalsBy(governance, ids, flags), flags);
     const proposals = named.filter((one) => !isBondCheck(governance.deployment.addresses, one));
     if (proposals.length === 0)
       throw new Failure(
@@ -53,6 +55,12 @@ export function execution(ids: readonly string[], flags: SearchFlags): Intent {
         throw new Failure(
           "Govern_NotProposer",
           `only ${proposer} can execute ${id}; use its key, or name it with --as`,
+        );
+      // Through the access manager, the facility would ask that for the money. A direct call needs an approval first.
+      if ((await findDelayedFunction(governance, proposal)) === "releaseLost")
+        throw new Failure(
+          "Govern_Casualty",
+          `${id} settles a casualty, for which the agent must first allow the payment; use \`rackbond staff execute --proposal ${id}\``,
         );
       const { roleId, delaySec } = await accessOf(governance, from, proposal);
       // The registry records the caller as the auditor, so the access manager must not be in between.
@@ -68,7 +76,7 @@ export function execution(ids: readonly string[], flags: SearchFlags): Intent {
 
 export function cancellation(ids: readonly string[], flags: SearchFlags): Intent {
   return async (governance) => {
-    const proposals = (await proposalsBy(governance, ids, flags)).map(demandOpen);
+    const proposals = (await addTwins(governance, await proposalsBy(governance, ids, flags), flags)).map(demandOpen);
     return together(
       governance,
       proposals.map((one) => cancelling(governance, one.proposer, one)),
@@ -76,9 +84,25 @@ export function cancellation(ids: readonly string[], flags: SearchFlags): Intent
   };
 }
 
+/** The agent's two roles come and go together, so the open proposal for one brings along that for the other. */
+async function addTwins(
+  governance: Governance,
+  named: readonly Proposal[],
+  flags: SearchFlags,
+): Promise<readonly Proposal[]> {
+  const ids = new Set(named.map(({ id }) => id));
+  for (const proposal of named.filter(isOpen)) {
+    const twin = findTwinCall(governance, proposal);
+    const id = twin && proposalId(proposal.proposer, twin);
+    if (id !== undefined && (await governance.contracts.authority.getSchedule(id)) !== 0n) ids.add(id);
+  }
+  return ids.size === named.length ? named : await proposalsBy(governance, [...ids], flags);
+}
+
 async function describe(governance: Governance, proposal: Proposal): Promise<object> {
   const { id, status, proposer, block, readyAt } = proposal;
   const { roleId, isMember, delaySec } = await accessOf(governance, proposer, proposal);
+  const judged = isOpen(proposal) ? await judgeDelayedCall(governance, proposal) : undefined;
   return {
     id,
     status,
@@ -89,6 +113,10 @@ async function describe(governance: Governance, proposal: Proposal): Promise<obj
     ...windowOf(governance, readyAt),
     ...readableCall(governance, proposal),
     inWords: await inWordsOf(governance, proposal),
+    ...(judged && {
+      ...judged,
+      ...(judged.mustCancel && { remedy: `The administrator runs: rackbond govern cancel ${id}` }),
+    }),
   };
 }
 

@@ -1,4 +1,4 @@
-import { formatUnits, id, type ParamType } from "ethers";
+import { formatUnits, id, MaxUint256, type ParamType } from "ethers";
 
 import { MARKET_CREATION, RESTRICTIONS, delayText } from "../../deploy/governance.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
@@ -107,6 +107,7 @@ function numberNote({ assetDecimalCount }: Legend, name: string, value: bigint):
   if (name.endsWith("E7")) return `${formatUnits(value, 5)} %`;
   if (/Wad_?$|^lltv$/.test(name)) return formatUnits(value, 18);
   if (!/assets_?$/i.test(name)) return undefined;
+  if (value === MaxUint256) return "above any price";
   return assetDecimalCount === undefined ? "base units" : `${formatUnits(value, assetDecimalCount)} tokens`;
 }
 

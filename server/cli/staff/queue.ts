@@ -19,7 +19,7 @@ interface Flags extends SendingOptions {
 export function addQueue(staff: Command): void {
   const queue = withKey(staff.command("queue"), "office");
   queue
-    .description("list the admissions, deals, ratings, curves, disputes and standstills that wait, with their commands")
+    .description("list the admissions, deals, ratings, curves, disputes and workouts that wait, with their commands")
     .addOption(apiOption().makeOptionMandatory())
     .option("--all", "also list what is not due yet")
     .option("--public", "use no key and do not sign in; this leaves out admissions and deals")

@@ -1,6 +1,5 @@
 import { Command } from "commander";
 
-import { releaseLost } from "../../actions/workout/lostLot.ts";
 import { payOff } from "../../actions/workout/payoff.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { addActions } from "../groupVerbs.ts";
@@ -10,7 +9,6 @@ import { addAction } from "../verb.ts";
 export function workoutCommand(): Command {
   const command = new Command("workout").description(DESCRIPTIONS.workout);
   addAction(command, { whose: "sponsor" }, payOff);
-  addAction(command, { whose: "operator" }, releaseLost);
   addActions(command, { whose: "office" });
   return command;
 }

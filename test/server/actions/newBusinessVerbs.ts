@@ -58,6 +58,6 @@ export const UNGUARDED_VERBS = spellOut({
   provider: "run status files",
   seal: "secret share reading",
   sponsor: "list show close start-funding start-performing draw status",
-  staff: "queue rate curve execute cancel rule",
-  workout: "pay-off release-lost standstill",
+  staff: "queue rate curve execute cancel rule give-roles",
+  workout: "pay-off offer accelerate release-lost standstill",
 });

@@ -14,11 +14,11 @@ export const WITHOUT_CASE: Readonly<Record<string, readonly FunctionName[]>> = {
   "only another contract or the deployer may call it": [
     ...named("leases", "link setFactory remit remitCapped foreclose endOptions endSubordinate"),
     ...named("facilities", "cloneNext"),
-    ...named("facility", "initialize setTerms setLetting setOwnership setDebtTerms setCurrencies payClaim redeem"),
+    ...named("facility", "initialize payClaim redeem"),
     ...named("classToken", "initialize mint burn accrue accrueLoss"),
   ],
   "only a party that a deal or an office has named may call it": [
-    ...named("facility", "draw refinance withdraw payOff releaseLost"),
+    ...named("facility", "draw refinance withdraw payOff"),
     ...named("facilities", "nameSuccessor"),
     ...named("classToken", "keepSeat freeSeat"),
     ...named("gate", "revoke"),
@@ -36,9 +36,9 @@ export const WITHOUT_CASE: Readonly<Record<string, readonly FunctionName[]>> = {
   ],
   "it needs a facility that raises money, has broken a covenant or winds up, which a stranger cannot bring about": [
     ...named("facility", "subscribe startFunding startPerforming declareFailed refund ratchet declareRelated"),
-    ...named("facility", "declareLtv declareCoverage declareCountry declareAmortisation declareVacant"),
+    ...named("facility", "declareLtv declareCoverage declareCountry declareAmortisation"),
     ...named("facility", "declareInterestDefault declareMaturityDefault cureLtv cureCoverage cureCountry"),
-    ...named("facility", "release completePurchase startAuction buy buyLet buySeen close"),
+    ...named("facility", "release completePurchase startAuction buy buySeen close"),
     ...named("bonds", "settleLoss"),
   ],
   "it needs a fall in the price of shares": named("markets", "flag unflag liquidate bid"),

@@ -5,11 +5,15 @@ import { setCurve } from "../../../server/actions/staff/curve.ts";
 import { queueOf } from "../../../server/actions/staff/queue.ts";
 import type { QueueItem } from "../../../server/actions/staff/queueItem.ts";
 import { rateLessee } from "../../../server/actions/staff/rating.ts";
+import { accelerate } from "../../../server/actions/workout/acceleration.ts";
+import { releaseLost } from "../../../server/actions/workout/lostLot.ts";
+import { offerLot } from "../../../server/actions/workout/offer.ts";
 import { standstill } from "../../../server/actions/workout/standstill.ts";
 import { GRADE_MEANINGS, gradeText } from "../../../server/wording/ratingScale.ts";
 import { useChainReader } from "../../wallet/useChain.ts";
 import { contextOf } from "../../action/planned.tsx";
 import { API_KEY } from "../../api/api.tsx";
+import { useIsOlderSystem } from "../../api/olderSystem.ts";
 import { READS_CHAIN, pacedInterval } from "../../api/pace.ts";
 import { Fold } from "../../components/Fold.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
@@ -30,17 +34,20 @@ const ASK_MS = 15_000;
 export default function StaffPage() {
   const words = useWords(staffWords);
   const { language } = useLanguage();
+  const isOlder = useIsOlderSystem();
   return (
     <>
       <PageHead title={words.title} lead={words.lead} />
       <Queue />
       <Fold title={words.unprompted} lead={words.unpromptedLead} isSection>
         <Group gap="xs">
-          {[rateLessee, setCurve, standstill].map(({ group, name, title }) => (
-            <ActionLink key={name} action={`${group} ${name}`} fields={{}}>
-              {title[language]}
-            </ActionLink>
-          ))}
+          {[rateLessee, setCurve, standstill, ...(isOlder ? [] : [offerLot, accelerate, releaseLost])].map(
+            ({ group, name, title }) => (
+              <ActionLink key={name} action={`${group} ${name}`} fields={{}}>
+                {title[language]}
+              </ActionLink>
+            ),
+          )}
         </Group>
       </Fold>
       <Fold title={words.scale} lead={words.scaleLead} isSection>

@@ -30,7 +30,8 @@ export const staffWords = inBoth({
     application: "Read or decline the application",
     command: "On the command line",
     unprompted: "Decisions at any time",
-    unpromptedLead: "Bad news about a lessee or a GPU model need not wait for a deadline.",
+    unpromptedLead:
+      "Bad news about a lessee or a GPU model need not wait for a deadline. The security agent schedules an offer, an acceleration or a casualty here, and executes it from the queue seven days later.",
     scale: "The rating scale",
     scaleLead:
       "The scale is the platform's own, not a rating agency's. The worse the grade, the higher the rate at which a lessee's future rent is discounted. Without a rating, that rent does not count.",
@@ -63,7 +64,8 @@ export const staffWords = inBoth({
     application: "申請の確認・却下",
     command: "コマンドラインでは",
     unprompted: "随時の操作",
-    unpromptedLead: "リース先やGPUモデルの状況が悪化した場合は、期限を待たずに変更できます。",
+    unpromptedLead:
+      "リース先やGPUモデルの状況が悪化した場合は、期限を待たずに変更できます。担保エージェントは、売出し、期限の利益の喪失、滅失の精算をここで予告し、7日後に対応一覧から実行します。",
     scale: "格付けの尺度",
     scaleLead:
       "格付け機関のものではなく、このプラットフォーム独自の尺度です。格付けが低いほど、将来の賃料を高い率で割り引きます。格付けがない場合、その賃料は評価に含まれません。",
