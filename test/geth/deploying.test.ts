@@ -9,10 +9,11 @@ import { askChain } from "../../scripts/chaos/pace.ts";
 import { startGeth, type GethOptions } from "../../scripts/rehearse/geth.ts";
 import { startProvider } from "../../scripts/rehearse/provider.ts";
 import { openClosing } from "../../server/base/closing.ts";
+import { connectChain } from "../../server/chain/provider.ts";
 import { openRecord, readState } from "../../server/cli/deploy/state.ts";
 import { until } from "../../world/until.ts";
 import { runHere } from "../worlds/commands.ts";
-import { DEPLOYER, deployArgs, facilityArgs } from "../worlds/deploying.ts";
+import { DEPLOYER, deployArgs, facilityArgs, openDealLot } from "../worlds/deploying.ts";
 
 const DEPLOY = deployArgs().map((word) => (word === "31337" ? "11155111" : word));
 
@@ -61,15 +62,14 @@ describe("deploying to Geth under Amsterdam", () => {
     });
 
   it("finishes a system and a facility, for about the gas of their dry runs", async () => {
-    const { folder, gasOf } = await start();
+    const { folder, geth, gasOf } = await start();
     const plannedGas = await gasOf([...DEPLOY, "--dry-run"]);
     expect((await gasOf(DEPLOY)) / plannedGas).to.be.within(0.95, 1);
-    const facility = [
-      ...facilityArgs(folder, `${new Date().getFullYear() + 2}-01-01`),
-      "--json",
-      "--state",
-      "own.json",
-    ];
+    const startOn = `${new Date().getFullYear() + 2}-01-01`;
+    const provider = await connectChain(geth.url, geth.chainId);
+    closing.add(() => provider.destroy());
+    await openDealLot(folder, provider, startOn);
+    const facility = [...facilityArgs(folder, startOn), "--json", "--state", "own.json"];
     const facilityGas = await gasOf([...facility, "--dry-run"]);
     await gasOf(facility);
     const usedGas = readState(join(folder, "own.json"))!.steps.reduce((sum, step) => sum + Number(step.gasUnits), 0);
