@@ -1,7 +1,7 @@
 import type { JsonRpcApiProvider } from "ethers";
 
 import type { Watched } from "../actions/due/call.ts";
-import { findOfferAt, openPendingCalls, SCHEDULE_EVENTS } from "../actions/due/pendingCalls.ts";
+import { findOfferAt, openCallBook, SCHEDULE_EVENTS } from "../actions/due/pendingCalls.ts";
 import { INTERFACES } from "../protocol/contracts.ts";
 import { plainEvent } from "../protocol/plainEvent.ts";
 import { judgeScheduledCalls } from "../protocol/scheduledCalls.ts";
@@ -13,7 +13,7 @@ export function openOffers(exit: Exit, address: string): NonNullable<Watched["fi
   const { contracts, deployment } = exit;
   const read = async () => {
     const topics = [SCHEDULE_EVENTS.map((name) => INTERFACES.authority.getEvent(name).topicHash)];
-    const book = openPendingCalls();
+    const book = openCallBook();
     for (const log of await searchedLogs(exit, { address: deployment.addresses.authority, topics }))
       book.add(plainEvent(deployment.addresses, "authority", log)!);
     const [nowAt, lotCount] = [await timeOf(exit), Number(await contracts.facility(address).lotCount())];

@@ -1,6 +1,6 @@
 import type { JsonRpcApiProvider } from "ethers";
 
-import { openPendingCalls, SCHEDULE_EVENTS, type PendingCall } from "../actions/due/pendingCalls.ts";
+import { openCallBook, SCHEDULE_EVENTS, type PendingCall } from "../actions/due/pendingCalls.ts";
 import type { Contracts } from "../protocol/contracts.ts";
 import {
   countUsualCalls,
@@ -18,7 +18,7 @@ export type ReportCalls = (facility: string, turn: Turn) => Promise<(PendingCall
 /** An older deployment has no such calls. */
 export function openCallReports(contracts: Contracts, follower: Follower): ReportCalls {
   if (contracts.released !== undefined) return () => Promise.resolve([]);
-  const follow = follower.follow({ names: ["authority"], events: SCHEDULE_EVENTS, open: openPendingCalls });
+  const follow = follower.follow({ names: ["authority"], events: SCHEDULE_EVENTS, open: openCallBook });
   const node = contracts.leases.runner!.provider as JsonRpcApiProvider;
   const chain = { contracts, ethCall: (params: unknown[]) => node.send("eth_call", params) };
 

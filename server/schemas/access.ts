@@ -75,7 +75,10 @@ export const OperationSchema = Type.Object(
     target: Address,
     contract: orNull(Type.String()),
     signature: orNull(Type.String()),
-    callData: Type.String({ pattern: "^0x[0-9a-f]*$" }),
+    callData: Type.String({
+      pattern: "^0x[0-9a-f]*$",
+      description: "a call of the security agent is cut after two words, because a facility ignores further bytes",
+    }),
     scheduledAt: UnixTime,
     readyAt: UnixTime,
     expiresAt: UnixTime,

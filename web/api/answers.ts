@@ -111,7 +111,7 @@ import type {
   SeniorFeesSchema,
 } from "../../server/schemas/values.ts";
 import type { WalletChainSchema } from "../../server/schemas/walletChain.ts";
-import type { LotAuctionSchema } from "../../server/schemas/workout.ts";
+import type { LotAuctionSchema, ScheduledCallSchema } from "../../server/schemas/workout.ts";
 
 /** A page of a list. `next` is the `after` or `before` of the request for the next page. */
 export interface Page<T> {
@@ -171,6 +171,7 @@ export interface Answers {
   "/v1/evidence/block": Static<typeof EvidenceBlockSchema>;
   "/v1/facilities": Page<Static<typeof FacilitySchema>>;
   "/v1/facilities/:address": Static<typeof FacilitySchema>;
+  "/v1/facilities/:address/scheduled-calls": Page<Static<typeof ScheduledCallSchema>>;
   "/v1/facilities/:address/auctions": Page<Static<typeof LotAuctionSchema>>;
   "/v1/facilities/:address/calendar": Page<Static<typeof CalendarDateSchema>>;
   "/v1/facilities/:address/energy": Static<typeof EnergyMonthSchema>;

@@ -17,7 +17,7 @@ export interface PendingCall extends ScheduledCall {
 }
 
 /** A book of the agent's scheduled calls, from the access manager's events. */
-export function openPendingCalls() {
+export function openCallBook() {
   const calls = new Map<string, PendingCall>();
   return {
     add({ name, args }: PlainEvent<"authority">): void {

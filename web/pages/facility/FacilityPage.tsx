@@ -23,6 +23,7 @@ import { VendorTies } from "./prospectus/VendorTies.tsx";
 import { ReportsTab } from "../../parts/servicing/ReportsTab.tsx";
 import { UseTab } from "./UseTab.tsx";
 import { HolderNotes } from "../../parts/servicing/HolderNotes.tsx";
+import { ScheduledCalls } from "../../parts/servicing/ScheduledCalls.tsx";
 import { WaitingRaise } from "./WaitingRaise.tsx";
 import { WorkoutSection } from "./workout/WorkoutSection.tsx";
 
@@ -67,6 +68,7 @@ function Shown({ facility }: { facility: Facility }) {
       <FacilityHead facility={facility} />
       {facility.state !== "Closed" && <AcceptedRisks facility={facility} />}
       {facility.arrears !== null && <ArrearsAlert arrears={facility.arrears} classes={facility.classes} />}
+      <ScheduledCalls facility={facility} />
       <HolderNotes facility={facility} />
       <CostAlert facility={facility} />
       <Breaches facility={facility} />

@@ -184,7 +184,8 @@ function warningsOf(paper: Paper): (readonly [title: string, text: string])[] {
   for (const { leaseId, isDefault, at } of paper.leaseEnds)
     if (isDefault)
       warnings.push([`Default on ${dateText(at)}:`, `${lessee(leaseId)}, on lot ${paper.lease(leaseId).lotId}.`]);
-  if (TROUBLES[state] !== undefined && stateSinceAt !== null)
+  // A payoff leaves the state as it was until the close.
+  if (TROUBLES[state] !== undefined && stateSinceAt !== null && !paper.report.workout?.paidOffAt)
     warnings.push([
       `${STATE_NAMES[state]} since ${dateText(stateSinceAt)}.`,
       `${TROUBLES[state]} Senior holders are still owed ${amount(seniorAssets)} of principal.`,
