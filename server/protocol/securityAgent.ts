@@ -1,8 +1,10 @@
+import { utcText } from "./calendar.ts";
 import { INTERFACES, type Contracts } from "./contracts.ts";
 import type { PublicDeployment } from "./deployment.ts";
 import { readInPages } from "./pages.ts";
-import { Refusal } from "./refusal.ts";
+import { demand, Refusal } from "./refusal.ts";
 import { isOlderSystem } from "./released.ts";
+import { ADMIN_ROLE_ID } from "./restricted.ts";
 import { AGENT_ROLE_ID, ENFORCER_DELAY_SEC, ENFORCER_ROLE_ID } from "./roles.ts";
 import { hintedEvents, type SearchedChain } from "./searches.ts";
 
@@ -110,6 +112,19 @@ export function describeMissingRoles(facility: string): Refusal {
 export async function demandAgentOver(chain: Chain, facility: string): Promise<void> {
   if ((await findMisassigned(chain, facility)).length > 0) throw describeMissingRoles(facility);
   await demandAgent(chain);
+}
+
+/** Refuses a raise that would be over before the quickest administrator could have given its facility the roles. */
+export async function demandTimeForRoles(chain: Chain, createdAt: bigint, raiseUntilAt: bigint): Promise<void> {
+  const { authority } = chain.contracts;
+  const grants = await hintedEvents(chain, authority, authority.filters.RoleGranted(ADMIN_ROLE_ID));
+  const holders = await readInPages(grants, ({ args }) => authority.hasRole(ADMIN_ROLE_ID, args.account));
+  const delays = holders.filter(({ isMember }) => isMember).map(({ executionDelay }) => Number(executionDelay));
+  const openAt = createdAt + BigInt(delays.length === 0 ? 0 : Math.min(...delays));
+  demand(openAt < raiseUntilAt, "Agent_RaiseTooShort", {
+    en: `Nobody can subscribe until the administrator has given the facility its roles, which its delay allows from ${utcText(openAt)} on. The raise would be over by then. Let the deal start on a later day.`,
+    ja: `管理者が案件の権限を設定するまで申込はできず、待機期間のため設定できるのは${utcText(openAt)}以降です。その時点で募集は終了しています。案件の開始日を遅らせてください。`,
+  });
 }
 
 /** The administrator's calls to the access manager that give the agent its powers over a facility. */

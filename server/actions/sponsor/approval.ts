@@ -9,7 +9,7 @@ import { referenceDayOf } from "../../protocol/financing/referenceDay.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { demandNewBusiness } from "../../protocol/released.ts";
 import { AUTHORITY_ROLES } from "../../protocol/roles.ts";
-import { demandAgent } from "../../protocol/securityAgent.ts";
+import { demandAgent, demandTimeForRoles } from "../../protocol/securityAgent.ts";
 import { chainTimeAt, stepOf, type ActionContext, type Call, type CallStep, type Plan } from "../action.ts";
 import { figureText, time, type Text } from "../figures.ts";
 import { lendersOf } from "../operator/lenders.ts";
@@ -140,6 +140,7 @@ export async function planApproval(context: ActionContext, dossier: Dossier): Pr
     en: `The raise would be over before ${from}, when this call can be made. The sponsor has to submit the deal with a later start.`,
     ja: `呼び出しが可能になる${from}より前に募集が終了します。スポンサーは開始日を遅らせて再申請する必要があります。`,
   });
+  if (office === "issuer") await demandTimeForRoles(context, doneAt, BigInt(raiseEndOf(dossier.deal)));
   const again = {
     en: `The role has a delay. Approve again from ${from}, to make the call.`,
     ja: `この役割には待機期間があります。${from}以降に再度承認すると実行されます。`,

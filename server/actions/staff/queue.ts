@@ -1,6 +1,5 @@
 import { getAddress } from "ethers";
 
-import { findAgentFunction } from "../../protocol/scheduledCalls.ts";
 import type { Operation } from "../../schemas/access.ts";
 import type { CredentialRequest } from "../../schemas/credentials.ts";
 import { checkCommand } from "../../schemas/deadlineCommands.ts";
@@ -11,7 +10,7 @@ import { clausesOf } from "../sponsor/callWords.ts";
 import { listRoleItems } from "./facilityRoles.ts";
 import { inputOf, modelNameOf } from "./inputs.ts";
 import { unfrozenWarnings } from "./lostWallet.ts";
-import { buildExecution } from "./queuedCalls.ts";
+import { findCallItem } from "./queuedCalls.ts";
 import { dealItems } from "./queuedDeals.ts";
 import type { QueueItem } from "./queueItem.ts";
 
@@ -51,7 +50,7 @@ export async function queueOf(
 ): Promise<QueueItem[]> {
   const [deadlines, operations] = await Promise.all([
     chain.api!.list<Deadline>("v1/deadlines", "after", { role: "staff" }),
-    chain.api!.list<Operation>("v1/access/operations", "before"),
+    chain.api!.list<Operation>("v1/access/operations", "before", { isOfAgent: "false" }),
   ]);
   const proposals = operations.filter(({ state }) => state === "Waiting" || state === "Ready");
   const own = viewer === undefined ? undefined : { ...chain, account: getAddress(viewer) };
@@ -61,20 +60,10 @@ export async function queueOf(
   const dealsProposalIds = items.flatMap(({ proposalIds = [] }) => proposalIds);
   for (const deadline of deadlines) {
     const item = itemOf(checkCommand(deadline, { portal: apiUrl }));
-    const proposal = proposals.find(({ operationId }) => operationId === deadline.target);
-    if (["CallScheduled", "CallToCancel"].includes(deadline.kind) && proposal !== undefined) {
-      // The agent has no other item for a call that could not take effect, and should withdraw it.
-      const accounts = [...item.accounts, ...(deadline.kind === "CallToCancel" ? [proposal.caller] : [])];
-      const { operationId: id } = proposal;
-      items.push({
-        ...item,
-        accounts,
-        commands: [
-          ["govern", "show", id],
-          ["staff", "cancel", "--proposal", id],
-        ],
-      });
-    } else if (deadline.kind === "ProposalReady") {
+    const callItem = await findCallItem(chain, deadline, item);
+    if (callItem !== undefined) items.push(callItem);
+    else if (deadline.kind === "ProposalReady") {
+      const proposal = proposals.find(({ operationId }) => operationId === deadline.target);
       if (proposal !== undefined && !dealsProposalIds.includes(proposal.operationId))
         items.push(await proposalItem(chain, item, proposal, deadlines));
     }
@@ -109,20 +98,13 @@ function itemOf(deadline: Deadline): QueueItem {
 async function proposalItem(
   chain: Omit<ActionContext, "account">,
   item: QueueItem,
-  proposal: Operation,
+  { operationId, target, callData, state }: Operation,
   deadlines: readonly Deadline[],
 ): Promise<QueueItem> {
-  const { operationId, target, callData, state } = proposal;
   const call = { to: target, data: callData };
   const verb = (name: string) => ["staff", name, "--proposal", operationId];
   const isReady = state === "Ready";
   const shared = { ...item, state: isReady ? "ready" : "waiting", proposalIds: [operationId] } as const;
-  if (item.role === "agent" && findAgentFunction(callData) !== undefined)
-    return {
-      ...shared,
-      kind: "workout",
-      commands: [...(isReady ? [await buildExecution(chain, proposal)] : []), verb("cancel")],
-    };
   const input = inputOf(chain, call);
   if (input === undefined)
     return {

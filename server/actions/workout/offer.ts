@@ -101,12 +101,6 @@ export const OFFERING: AgentVerb<Offer> = {
       readListedRentAssets(contracts, address, lotId),
       recordOf(context, address),
     ]);
-    // A standstill hides this one refusal of the facility.
-    const leastPart = Number(settings.auction.floorBps) / 100;
-    demand(started !== null, "Workout_FloorTooLow", {
-      en: `The facility would refuse this floor. Name at least ${leastPart} % of the auction's price, or the lot's book value with its listed rent if that is less.`,
-      ja: `この下限価格は受け付けられません。オークション価格の${leastPart}%以上、または簿価と対象リースの残りの賃料の合計以上を指定してください。`,
-    });
     const priceAssets = BigInt(started);
     const durationSec = BigInt(settings.auction.durationSec);
     const isRunning = !(running instanceof Refusal);

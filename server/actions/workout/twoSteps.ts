@@ -205,17 +205,13 @@ export async function askFacility({ provider, contracts, account }: ActionContex
   return verdict;
 }
 
-/** What a view of the facility would say after a call, were a standstill ended first; null if either would revert. */
-export async function readAfter(
-  context: ActionContext,
-  { facility, call }: Occasion,
-  view: Call,
-): Promise<string | null> {
+/** What a view of the facility would say after a call that it accepts, were a standstill ended first. */
+export async function readAfter(context: ActionContext, { facility, call }: Occasion, view: Call): Promise<string> {
   const ending = { to: facility, data: INTERFACES.facility.encodeFunctionData("standstill", [0]) };
   const calls = [ending, encodeAgentCall(facility, call), view];
-  const results = await whatIf(context, await context.provider.getBlockNumber(), calls);
-  demandTried(results !== undefined);
-  return results[1] === null ? null : results[2]!;
+  const [, made = null, seen = null] = (await whatIf(context, await context.provider.getBlockNumber(), calls)) ?? [];
+  demandTried(made !== null && seen !== null);
+  return seen;
 }
 
 function demandTried(isTried: boolean): asserts isTried {

@@ -46,7 +46,7 @@ describe("the check that a keeper serves each facility", () => {
 
   it("counts only the facilities of a file where anybody may create one", async () => {
     const { authority, facilities } = world.as(world.cast.admin);
-    const { selector } = facilities.interface.getFunction("create");
+    const { selector } = facilities.interface.getFunction("createWithOwnership");
     await send(authority.setTargetFunctionRole(facilities, [selector], await authority.PUBLIC_ROLE()));
     network.keeperProbe.facilities = [];
     expect(await check(withoutIt)).to.match(/^ok /);

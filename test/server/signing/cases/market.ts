@@ -1,7 +1,7 @@
 import type { Wallet } from "ethers";
 
-import { createdIn, facilitySettings } from "../../../../world/facility.ts";
-import { send } from "../../../../server/protocol/contracts.ts";
+import { facilitySettings } from "../../../../world/facility.ts";
+import { createLoan } from "../../../worlds/loans.ts";
 import { USD, hour } from "../../../worlds/market.ts";
 import type { Metered } from "../../compute/metered.ts";
 import type { Case } from "../changing.ts";
@@ -35,7 +35,7 @@ export async function createFacility(s: Market): Promise<string> {
     firstPaymentAt: hour(24 * 40),
   };
   const settings = facilitySettings(s.deployment.addresses, s.cast, offering);
-  const { facility, classTokens } = createdIn(await send(s.as(s.cast.admin).facilities.create(settings)));
+  const { facility, classTokens } = await createLoan(s.as(s.cast.admin), settings, s.cast.equity);
   const facilities = [...s.deployment.facilities, { address: facility, classTokens, prices: [], markets: [] }];
   s.write("deployment.json", { ...s.deployment, facilities });
   return facility;
