@@ -153,7 +153,12 @@ export async function commandWorld(...given: Parameters<typeof twoDealsWorld>) {
       addresses,
       asset: coinOf(file).target as string,
       facilityNumber: deployment.facilities.length + 1,
-      listings: await Promise.all(lotIds.map(async (lotId) => ({ lotId, leaseId: await leases.leaseOf(lotId) }))),
+      listings: await Promise.all(
+        lotIds.map(async (lotId, i) => ({
+          lotId,
+          leaseId: deal.leases[i]?.pricing === "Metered" ? 0n : await leases.leaseOf(lotId),
+        })),
+      ),
       raiseUntilAt: calendarOf(deal).fundedAt,
       sponsor,
       borrower,

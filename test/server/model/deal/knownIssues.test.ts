@@ -1,43 +1,65 @@
 import { readFileSync, readdirSync } from "node:fs";
 import { expect } from "chai";
-import { findKnownIssues } from "../../../../server/model/deal/knownIssues.ts";
+import { describeKnownIssues, findKnownIssues } from "../../../../server/model/deal/knownIssues.ts";
 import { dealTemplate } from "../../../../server/model/deal/template.ts";
 import { parseDeal } from "../../../../server/model/dealFile.ts";
+import { listOlderExposures, OLDER_ISSUES } from "../../../../server/older/knownIssues.ts";
+import { KNOWN_ISSUES } from "../../../../server/protocol/financing/knownIssues.ts";
 
 const TEMPLATE = dealTemplate("2027-03-01");
 const LOT = TEMPLATE.lots[0]!;
-const HOURLY = { lessee: "My lessee", pricing: "metered", rentPerGpuHour: "2.40" };
-const CREDITS = { ...LOT.lease, sla: [{ availabilityBps: 9_900, creditBps: 1_000 }] };
-const LAST_HIGH = 17;
+const LOAN = { ownership: "loan" };
+const HOURLY = [{ ...LOT, lease: { lessee: "My lessee", pricing: "metered", rentPerGpuHour: "2.40" } }];
+const UNRATED = { ...LOT.lease, unrated: true };
+const CREDITS = { ...UNRATED, sla: [{ availabilityBps: 9_900, creditBps: 1_000 }] };
+const BALLOON = { ...LOAN, classes: [{ ...TEMPLATE.classes[0], balloon: "2,000,000" }] };
 
 const listNumbers = (file: unknown) => findKnownIssues(parseDeal("deal", file).content);
-const listHigh = (file: unknown) => listNumbers(file).filter((number) => number <= LAST_HIGH);
+const select = (file: unknown, wanted: string) =>
+  KNOWN_ISSUES.filter(({ number, severity }) => severity === wanted && listNumbers(file).includes(number)).map(
+    ({ number }) => number,
+  );
 
 describe("the known issues of a deal file", () => {
-  for (const [name, changes, numbers] of [
-    ["the template", {}, [1, 3, 5, 17]],
-    ["a loan", { ownership: "loan" }, [3, 5, 17]],
-    ["a callable loan", { ownership: "loan", callableMonth: 1 }, [3, 5, 17]],
-    ["a loan on two lots", { ownership: "loan", lots: [LOT, LOT] }, [1, 3, 4, 5, 17]],
-    ["a loan with credits", { ownership: "loan", lots: [{ ...LOT, lease: CREDITS }] }, [3, 5, 6, 17]],
-    ["a loan with hourly rent", { ownership: "loan", lots: [{ ...LOT, lease: HOURLY }] }, [3, 5, 6, 7, 8, 17]],
-    ["a purchase with hourly rent", { lots: [{ ...LOT, lease: HOURLY }] }, [1, 2, 3, 5, 6, 7, 8, 17]],
-    ["a callable purchase, with or without a table", { callableMonth: 1, callPricesBps: [12_000] }, [1, 3, 5, 15, 17]],
-    ["a deal without an owner", { ownership: undefined }, [1, 3, 5, 16, 17]],
+  for (const [name, changes, high, assumed] of [
+    ["the template", {}, [], [1, 3, 4, 17, 35]],
+    ["a callable purchase", { callableMonth: 1 }, [], [1, 3, 4, 15, 17, 35]],
+    ["a callable loan", { ...LOAN, callableMonth: 1 }, [], [3, 4, 17]],
+    ["a loan on two lots", { ...LOAN, lots: [LOT, LOT] }, [], [1, 3, 4, 17]],
+    ["a loan with hourly rent", { ...LOAN, lots: HOURLY }, [], [3, 4, 8, 17]],
+    ["a balloon that rated rent covers", BALLOON, [], [3, 4, 17]],
+    ["a balloon with an unrated lessee", { ...BALLOON, lots: [{ ...LOT, lease: UNRATED }] }, [5], [3, 4, 17]],
+    ["the same with credits", { ...BALLOON, lots: [{ ...LOT, lease: CREDITS }] }, [5, 6], [3, 4, 17]],
+    ["a balloon on hourly rent", { ...BALLOON, lots: HOURLY }, [5, 6], [3, 4, 8, 17]],
   ] as const)
-    it(`are ${numbers.join(", ")} and medium ones for ${name}`, () => {
-      expect(listHigh({ ...TEMPLATE, ...changes })).to.deep.equal(numbers);
+    it(`has the high issues ${high.join(" and ") || "none"} for ${name}`, () => {
+      const file = { ...TEMPLATE, ...changes };
+      expect([select(file, "high"), select(file, "assumed")]).to.deep.equal([high, assumed]);
     });
 
-  it("are fewest in the set-up that the guide to a first deal recommends, and as many as it says", () => {
-    const loan = listNumbers({ ...TEMPLATE, ownership: "loan" });
-    const samples = readdirSync("simulate/deals").map((name): unknown =>
-      JSON.parse(readFileSync(`simulate/deals/${name}`, "utf8")),
+  it("has no high issue for any sample, and says so", () => {
+    for (const name of readdirSync("simulate/deals")) {
+      const file: unknown = JSON.parse(readFileSync(`simulate/deals/${name}`, "utf8"));
+      expect(select(file, "high"), name).to.deep.equal([]);
+      expect(describeKnownIssues(listNumbers(file), {}), name).to.include("  High: none.");
+    }
+    expect(describeKnownIssues([3, 5], {}).join("\n"))
+      .to.contain("5 (high)")
+      .and.not.contain("High: none");
+  });
+});
+
+describe("the known issues of an older deployment's facility", () => {
+  const setUp = { isCallable: false, isPool: false, hasUnlistedLease: false, hasCredits: false };
+  const listHigh = (numbers: number[]) =>
+    OLDER_ISSUES.filter(({ number, severity }) => severity === "high" && numbers.includes(number)).map(
+      ({ number }) => number,
     );
-    for (const file of [TEMPLATE, ...samples]) expect(listNumbers(file)).to.have.length.above(loan.length);
-    const highCount = loan.filter((number) => number <= LAST_HIGH).length;
-    expect(readFileSync("docs/guide/first-deal.md", "utf8").replaceAll("\n", " ")).to.contain(
-      `${highCount} high and ${loan.length - highCount} medium`,
-    );
+
+  it("stay high, because its agent has no powers", () => {
+    expect(listHigh(listOlderExposures({ ...setUp, ownership: "loan" }))).to.deep.equal([3, 5, 17]);
+    const worst = { ownership: null, isCallable: true, isPool: true, hasUnlistedLease: true, hasCredits: true };
+    expect(listHigh(listOlderExposures(worst))).to.deep.equal([1, 2, 3, 4, 5, 6, 7, 8, 15, 16, 17]);
+    expect(Math.max(...listOlderExposures(worst))).to.equal(29);
   });
 });
