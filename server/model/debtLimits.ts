@@ -21,8 +21,8 @@ export interface OfferedLot {
   /** The months that its listed lease must pay, after the largest credits. */
   readonly rents: GapInputs["rents"];
   readonly isRated: boolean;
-  /** The price of that lease's option; 0 without one. */
-  readonly optionAssets: bigint;
+  /** The price of that lease's option, without any rent that `rents` has too. */
+  readonly optionAssets: bigint | undefined;
 }
 
 /** A deal before its raise. */
@@ -129,8 +129,8 @@ function describeLongerLeases({ terms, lots, fundedAt }: Offer): { en: string; j
 
 /**
  * What the senior classes are still owed after their term and all listed rent. Each date pays what the schedules ask,
- * with any arrears, and the equity keeps the rest. The hardware counts only for the last instalments, at its book value
- * or at its option's price.
+ * with any arrears, and the equity keeps the rest. The hardware counts only for the last instalments, at its option's
+ * price, or else at its book value.
  */
 function measureUnpaid({ terms, fundedAt, lots, indexBps }: Offer, partCount: bigint): bigint {
   const { seniors, reserveAssets } = scaleDebt(terms, partCount);
@@ -151,7 +151,7 @@ function measureUnpaid({ terms, fundedAt, lots, indexBps }: Offer, partCount: bi
     fromAt = dueAt;
   }
   const lastAssets = sum(seniors.map(({ schedule }) => leftAfter(schedule, schedule.leftAssets.length - 2)));
-  const hardwareAssets = sum(lots.map((lot) => max(lot.optionAssets, lot.bookAssetsAt(dateAt(terms, dateCount - 1)))));
+  const hardwareAssets = sum(lots.map((lot) => lot.optionAssets ?? lot.bookAssetsAt(dateAt(terms, dateCount - 1))));
   return minus(sum(debts), reserveAssets + min(lastAssets, hardwareAssets));
 }
 

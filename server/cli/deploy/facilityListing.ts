@@ -12,6 +12,7 @@ import { CAUTION_WORDS, cautionsOf, type Caution } from "../../protocol/financin
 import { listableLeaseOf, type Listing } from "../../protocol/financing/listing.ts";
 import { idsUpTo, readInPages } from "../../protocol/pages.ts";
 import { formatAssets } from "../../protocol/units.ts";
+import { facilitySizeWarnings } from "../../wording/facilitySize.ts";
 import type { Governance } from "../govern/authority.ts";
 
 // The part of `rackbond facility` that faces subscribers: what the facility lists, and which protections it lacks.
@@ -91,8 +92,8 @@ export async function warningsOf(
     hasLtvCovenant: deal.covenants.maxLtvBps > 0,
   });
   const lacks = cautions.map((caution) => `${CAUTION_WORDS[caution].en} ${REMEDIES[caution]!}`);
-  const late = (await compareLeaseTimes(governance, deal, listings)).map(({ en }) => en);
-  return [...lacks, ...(await shortfallsOf(governance, deal, asset, listings)), ...late];
+  const others = [...(await compareLeaseTimes(governance, deal, listings)), ...facilitySizeWarnings(listings.length)];
+  return [...lacks, ...(await shortfallsOf(governance, deal, asset, listings)), ...others.map(({ en }) => en)];
 }
 
 async function shortfallsOf(

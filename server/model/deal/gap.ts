@@ -36,7 +36,7 @@ export function makeOffer(written: Deal): Offer {
         bookAssetsAt: (timeAt) => BigInt(Math.floor(bookOf(deal, aged, Number(timeAt)))),
         rents: lease === undefined ? [] : listFirmRents(deal, lease),
         isRated: lease?.unrated !== true,
-        optionAssets: amountOf(deal, lease?.purchase ?? "0"),
+        optionAssets: amountOf(deal, lease?.purchase ?? "0") || undefined,
       };
     }),
     indexBps: deal.classes.map(({ floating }) =>

@@ -1,4 +1,4 @@
-import { min, sum } from "../../protocol/bigints.ts";
+import { min, minus, sum } from "../../protocol/bigints.ts";
 import type { OfferedLot } from "../debtLimits.ts";
 import { periodStartAt, rentAt } from "../lease.ts";
 import { bookValueAt, type Collateral } from "./loanValue.ts";
@@ -14,13 +14,14 @@ export function offerLeasedLot(
   // A fallen index lowers the book value. A risen one may fall again, so it counts for nothing.
   const cautious = { ...collateral, indexFactor: Math.min(1, collateral.indexFactor) };
   const firmBps = BigInt(Math.round(collateral.firmPart * 10_000));
+  const { purchaseAssets = 0n, terminationFeeAssets = 0n } = lease?.terms.exit ?? {};
   return {
     bookAssetsAt: (timeAt) => BigInt(Math.floor(bookValueAt(cautious, Number(timeAt)))),
     rents: (lease === undefined ? [] : listBindingRents(lease))
       .filter(({ endAt }) => endAt > fundedAt)
       .map(({ endAt, assets }) => ({ endAt, assets: (assets * firmBps) / 10_000n })),
     isRated,
-    optionAssets: lease?.terms.exit.purchaseAssets ?? 0n,
+    optionAssets: purchaseAssets === 0n ? undefined : minus(purchaseAssets, terminationFeeAssets),
   };
 }
 

@@ -1,14 +1,16 @@
 import { expect } from "chai";
 import { encodeBytes32String, id, Interface, toBeHex } from "ethers";
 
+import { rulesOf } from "../../../server/model/deal/application.ts";
 import { creationOf, type Creation } from "../../../server/model/deal/creation.ts";
 import { leaseTermsOf, placeholderHashOf } from "../../../server/model/deal/leases.ts";
 import { withoutOwner } from "../../../server/model/deal/ownership.ts";
 import { parseDeal } from "../../../server/model/dealFile.ts";
 import { facilityTermsOf } from "../../../server/model/dealTerms.ts";
 import type { Replay } from "../../../server/model/replay.ts";
-import { INTERFACES } from "../../../server/protocol/contracts.ts";
+import { releasedInterfaces } from "../../../server/protocol/contracts.ts";
 import type { Addresses } from "../../../server/protocol/deployment.ts";
+import { encodeOwnerless } from "../../../server/protocol/financing/creationCall.ts";
 import { checkModelled } from "../../../simulate/checks.ts";
 import { DEAL_NAMES, readDeal } from "../../../simulate/deal.ts";
 import { shippedWithoutCosts } from "../../earlierDeals.ts";
@@ -16,7 +18,21 @@ import { shippedWithoutCosts } from "../../earlierDeals.ts";
 const [ANY, YEN] = [toBeHex(1, 20), toBeHex(2, 20)];
 const addresses = { asset: ANY, leases: ANY, registry: ANY, gate: ANY, valuation: ANY, bonds: ANY } as Addresses;
 
-const undeclared = (name: string) => parseDeal(name, withoutOwner(shippedWithoutCosts(name))).content;
+/** The two samples that are loans today were purchases, and one of them was larger. */
+const EQUITIES: Record<string, string> = { "crusoe-2023": "82500000.00", ddtl: "4349000000.00" };
+
+/** A sample as version 0.3.0 shipped it, and as a stored application of it is read today. */
+function undeclared(name: string) {
+  const file = shippedWithoutCosts(name) as { classes: object[] };
+  const earlier = {
+    ...withoutOwner(file),
+    auction: undefined,
+    callPricesBps: undefined,
+    ...(name in EQUITIES && { residual: { target: EQUITIES[name] } }),
+    ...(name === "crusoe-2023" && { classes: [{ ...file.classes[0], target: "200000000.00" }] }),
+  };
+  return parseDeal(name, earlier, rulesOf({ dealRules: 3 })).content;
+}
 
 function callOf(name: string, more: Partial<Creation> = {}) {
   const { deal = undeclared(name) } = more;
@@ -25,7 +41,7 @@ function callOf(name: string, more: Partial<Creation> = {}) {
     deal.fees.map(() => ANY),
   );
   const data = creationOf({ deal, terms, addresses, sponsor: ANY, raiseUntilAt: 1, ...more });
-  return INTERFACES.facilities.parseTransaction({ data })!;
+  return releasedInterfaces().facilities.parseTransaction({ data: deal.ownership ? data : encodeOwnerless(data) })!;
 }
 
 describe("The calls of a deal", () => {
@@ -44,12 +60,9 @@ describe("The calls of a deal", () => {
     expect(id(JSON.stringify(made))).to.equal("0x2f36137d6aad5e70d8115df23781705b920f5febb8d768c42095a49792b7db89");
   });
 
-  it("make each shipped deal a purchase, if its lots are listed", () => {
-    for (const name of DEAL_NAMES) {
-      const more = { deal: readDeal(name).content, asset: YEN };
-      expect(callOf(name, { ...more, listings: [{ lotId: 1n, leaseId: 1n }] }).args[3], name).to.equal(true);
-      expect(callOf(name, more).name).to.match(/^createWith(Debt)?Terms$/);
-    }
+  it("make two shipped deals loans, and the others purchases", () => {
+    const loans = DEAL_NAMES.filter((name) => !callOf(name, { deal: readDeal(name).content, asset: YEN }).args[3]);
+    expect(loans).to.have.members(Object.keys(EQUITIES));
   });
 
   it("never leave debt terms out", () => {

@@ -18,7 +18,6 @@ const DEAL = {
   start: "2028-01-01",
   termMonths: 3,
   callableMonth: 1,
-  auction: { days: 14 },
   lots: [
     { ...LOT, name: "one", lease: { lessee: "first", rent: "300k", purchase: "450k" } },
     { ...LOT, name: "two", lease: { lessee: "second", rent: "100k" } },

@@ -19,7 +19,6 @@ describe("The owner in a deal file", () => {
     [{ ownership: "loan", callableMonth: 6, fees }, /fixed fee of site/],
     [{ ownership: "purchase", covenants: { amortiseDscr: "1.25x" } }, /less than 1.88x. Lower .* to 0.9x/],
     [{ ownership: "purchase", covenants: { interestCureDays: 20 } }, /interestCureDays to 21/],
-    [{ ownership: "purchase", auction: { days: 14 } }, /Raise auction.days to 30/],
     [{ ownership: "loan", callableMonth: 6, residual: { target: "2" } }, /lots stay pledged/],
     [{ ownership: "purchase", covenants: { minCoverage: 0 } }, /Set covenants.minCoverage/],
     [{ ownership: "purchase", lease: { purchase: "500k" } }, /while its lease has a purchase option/],
@@ -34,10 +33,6 @@ describe("The owner in a deal file", () => {
     const { notes } = read({ ownership: "purchase", senior: { balloon: "200k" }, lease: { tripleNet: true } });
     expect(notes).to.have.length(2);
     expect(notes.join()).to.contain("cannot pay the balloon of 200,000").and.contain("while the hardware ages");
-  });
-
-  it("refuses a purchase whose price would lose a fifth every few days", () => {
-    expect(() => purchase({ auction: { days: 13 } })).to.throw("/auction/days is 13: must be at least 14");
   });
 
   it("lets a loan raise one token of equity, and share the debt less the reserve over its lots", () => {

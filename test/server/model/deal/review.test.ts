@@ -33,8 +33,8 @@ function itNotes(cases: [Changes, RegExp][]): void {
 }
 
 describe("The summary of a deal file", () => {
-  /** These move no money. `leases` has the fields of a lot's lease, and `paths` is in the credit report. */
-  const UNSHOWN = /^\/(\$schema|about|leases|paths)\b|\/(levelPayment|lease\/lot|0\/residual)$/;
+  /** These move no money. `leases` has the fields of a lot's lease, `paths` is in the credit report, and an accepted risk comes before the summary. */
+  const UNSHOWN = /^\/(\$schema|about|leases|paths|accepted\w+)\b|\/(levelPayment|lease\/lot|0\/residual)$/;
   const hashes = ["a", "b"].map((digit) => `0x${digit.repeat(64)}`);
   /** Each field gets the first two of these that it takes. */
   const VALUES = [

@@ -1,0 +1,182 @@
+import { readdirSync, readFileSync } from "node:fs";
+
+import { expect } from "chai";
+
+import { proposeCallPrices } from "../../../../server/model/call/callPrices.ts";
+import { dealIn, rulesOf } from "../../../../server/model/deal/application.ts";
+import { findDealGap } from "../../../../server/model/deal/gap.ts";
+import { listRefusals } from "../../../../server/model/deal/refusals.ts";
+import { reviewedDeal, reviewOf } from "../../../../server/model/deal/review.ts";
+import { dealTemplate } from "../../../../server/model/deal/template.ts";
+import { parseDeal } from "../../../../server/model/dealFile.ts";
+import { DEAL_RULES } from "../../../../server/schemas/applications.ts";
+import type { Changes } from "./files.ts";
+
+const SAMPLES = new URL("../../../../simulate/deals/", import.meta.url);
+const TEMPLATE = dealTemplate("2027-03-01");
+const HOURLY = { pricing: "metered", freeMonths: undefined, stepDownPerYear: undefined };
+
+const readSample = (name: string) => JSON.parse(readFileSync(new URL(name, SAMPLES), "utf8")) as { classes: object[] };
+const parse = (file: object) => parseDeal("deal", file).content;
+const listCodes = (file: object) => listRefusals(parse(file)).map(({ code }) => code);
+const tell = (file: object) => String(listRefusals(parse(file))[0]?.facts["en"]);
+const measure = (file: object) => Number(findDealGap(parse(file))?.assets ?? 0n) / 1e6;
+const readAmount = (text: string, pattern: RegExp) => Number(pattern.exec(text)![1]!.replaceAll(",", ""));
+
+function purchase({ lot, lease, senior, ...changes }: Changes = {}) {
+  const [own] = TEMPLATE.lots;
+  const lots = [{ ...own, lease: { ...own!.lease, ...lease }, ...lot }];
+  return { ...TEMPLATE, lots, classes: [{ ...TEMPLATE.classes[0], ...senior }], ...changes };
+}
+const loan = (changes: Changes = {}) => purchase({ ownership: "loan", ...changes });
+const hourly = (changes: Changes = {}) => loan({ lease: HOURLY, ...changes });
+const ballooned = (changes: Changes = {}) => loan({ lease: HOURLY, senior: { balloon: "2m" }, ...changes });
+
+describe("The gap of a loan", () => {
+  it("is the debt and its interest, less the reserve and the book value 270 days later", () => {
+    const gap = findDealGap(parse(ballooned()))!;
+    const [rate, paidCount] = [0.095 / 12, 15];
+    const annuity = (count: number) => (1 - (1 + rate) ** -count) / rate;
+    const debt = 2e6 + (4.5e6 * annuity(36 - paidCount)) / annuity(36);
+    const years = (Date.UTC(2028, 5, 1, 12) - Date.UTC(2027, 1, 28)) / (365 * 86_400_000) + 270 / 365;
+    const book = 10e6 * (0.625 - 0.2 * (years - 1));
+    expect(Number(gap.at) * 1000).to.equal(Date.UTC(2028, 5, 1, 12));
+    expect(Number(gap.assets) / 1e6).to.be.closeTo(debt * (1 + (0.095 * 270) / 365) - 308_750 - book, 1);
+  });
+
+  it("is none in the loans that lose nothing at book value, and is there in the others", () => {
+    const crusoe = readSample("crusoe-2023.json");
+    const real = { ...crusoe, classes: [{ ...crusoe.classes[0], target: "200m" }] };
+    const files = [hourly(), ballooned(), hourly({ senior: { principal: "5.5m", balloon: "1.5m" } }), real, crusoe];
+    expect(files.map((file) => Math.ceil(measure(file)))).to.deep.equal([0, 553_105, 0, 20_850_188, 0]);
+  });
+
+  it("counts listed rent only of a rated lessee, and only after credits and fees", () => {
+    const senior = { balloon: "2m" };
+    expect(measure(loan({ senior }))).to.equal(0);
+    expect(measure(loan({ senior, lease: { unrated: true } }))).to.equal(measure(ballooned()));
+    expect(measure(loan({ senior, lease: { sla: [{ availability: "90%", credit: "100%" }] } }))).to.be.above(500_000);
+    const fees = [{ name: "servicer", collections: "100%" }];
+    expect(measure(loan({ senior, fees, operatingCosts: undefined }))).to.be.above(500_000);
+  });
+
+  it("counts fixed fees without any rent", () => {
+    const [reserveMonths, fees] = [0, [{ name: "manager", fixed: "10,000" }]];
+    const more = measure(ballooned({ reserveMonths, fees })) - measure(ballooned({ reserveMonths }));
+    expect(more).to.be.within(80_000, 90_000);
+  });
+
+  it("counts a floating coupon at its cap", () => {
+    const floating = (cap: string) => ({ balloon: "2m", coupon: "5%", floating: { index: "SOFR", cap } });
+    const { debtAssets, interestAssets } = findDealGap(parse(hourly({ senior: floating("15%") })))!;
+    expect(Number(interestAssets) / Number(debtAssets)).to.be.closeTo((0.2 * 270) / 365, 1e-9);
+  });
+
+  it("takes a sequential tranche for repaid in equal parts, and not at once", () => {
+    const amortised = (amortisation: string) => measure(hourly({ senior: { amortisation }, termMonths: 120 }));
+    expect(amortised("sequential")).to.be.above(0).and.closeTo(amortised("linear"), 1);
+  });
+});
+
+describe("A deal file that may not be created", () => {
+  it("is neither the template nor a sample", () => {
+    expect(listCodes(TEMPLATE)).to.deep.equal([]);
+    for (const name of readdirSync(SAMPLES)) expect(listCodes(readSample(name)), name).to.deep.equal([]);
+  });
+
+  const CASES: [string, object, object][] = [
+    ["Deal_NoOwner", purchase({ ownership: undefined }), purchase()],
+    ["Deal_ShortAuction", purchase({ auction: { days: 29 } }), purchase({ auction: { days: 30 } })],
+    ["Deal_LowFloor", loan({ auction: { floorBps: 4_999 } }), loan({ auction: { floorBps: 5_000 } })],
+    ["Deal_LtvLimit", loan({ covenants: { maxLtv: 0 } }), purchase({ covenants: { maxLtv: 0 } })],
+    ["Deal_LtvLimit", loan({ covenants: { maxLtvBps: 12_001 } }), loan({ covenants: { maxLtvBps: 12_000 } })],
+    ["Deal_LongCure", loan({ covenants: { covenantCureDays: 121 } }), loan({ covenants: { covenantCureDays: 120 } })],
+    ["Deal_Gap", ballooned(), hourly()],
+    ["Deal_LooseRent", purchase({ lease: { sla: [{ availability: "99%", credit: "1%" }] } }), purchase()],
+    [
+      "Deal_UnlistedRent",
+      purchase({ lease: { months: 24 } }),
+      purchase({ lease: { months: 24 }, termMonths: 24, senior: { principal: "5m" } }),
+    ],
+    ["Deal_NoCallPrices", purchase({ callableMonth: 12 }), loan({ callableMonth: 12 })],
+  ];
+  for (const [place, [code, refused, passing]] of CASES.entries())
+    it(`gets ${code} in both languages, and is still read (case ${place + 1})`, () => {
+      const { faults, refusals, summary } = reviewOf(refused);
+      expect([faults, refusals!.map((one) => one.code)]).to.deep.equal([[], [code]]);
+      expect(refusals![0]!.ja).to.match(/ください/);
+      expect(summary.join()).to.contain("Base case");
+      expect(listCodes(passing)).to.deep.equal([]);
+    });
+
+  it("is a purchase with hourly rent, or with a lot that has no lease", () => {
+    expect(tell(purchase({ lease: HOURLY }))).to.contain("These lack one: Lot 1.");
+    const file = purchase();
+    const idle = { ...file.lots[0], lease: undefined };
+    expect(tell({ ...file, lots: [...file.lots, idle] })).to.contain("These lack one: Lot 2.");
+  });
+
+  it("names a debt that passes, and a hundredth more does not", () => {
+    const shapes = [
+      (part: number) => hourly({ senior: { principal: (6.5e6 * part).toFixed(2), balloon: (2e6 * part).toFixed(2) } }),
+      (part: number) =>
+        purchase({ senior: { principal: (6.5e6 * part).toFixed(2), balloon: (4e6 * part).toFixed(2) } }),
+    ];
+    for (const shape of shapes) {
+      const part = readAmount(tell(shape(1)), /Lower the debt to \$([\d,]+\d)/) / 6.5e6;
+      expect([listCodes(shape(part)).length, listCodes(shape(part * 1.01)).length]).to.deep.equal([0, 1]);
+    }
+  });
+
+  it("says until when a purchase's leases must run, if no smaller debt helps", () => {
+    expect(tell(purchase({ lease: { months: 1 } }))).to.contain("ends on 2027-04-01, and the debt on 2030-03-01");
+  });
+
+  it("lets an option's price pay a purchase's balloon", () => {
+    const senior = { balloon: "4m" };
+    expect(listCodes(purchase({ senior }))).to.deep.equal(["Deal_UnlistedRent"]);
+    expect(listCodes(purchase({ senior, lease: { purchase: "4m" } }))).to.deep.equal([]);
+    const small = { balloon: "2m" };
+    expect(listCodes(purchase({ senior: small }))).to.deep.equal([]);
+    expect(listCodes(purchase({ senior: small, lease: { purchase: "1" } }))).to.deep.equal(["Deal_UnlistedRent"]);
+  });
+});
+
+describe("An accepted risk", () => {
+  it("lets a gap pass up to its amount, and comes first in the review and the report", () => {
+    const gap = readAmount(tell(ballooned()), /"acceptedGap": "(\d+)"/);
+    const accepted = ballooned({ acceptedGap: String(gap) });
+    expect(listCodes(accepted)).to.deep.equal([]);
+    expect(tell(ballooned({ acceptedGap: String(gap - 1) }))).to.contain("but only $553,104 is accepted");
+    expect(reviewOf(accepted).acceptedRisks![0]!.ja).to.contain("最大$553,105");
+    expect(reviewedDeal("deal", accepted).notes[0]).to.contain("a gap of up to $553,105");
+  });
+
+  it("excuses no covenant", () => {
+    expect(listCodes(ballooned({ acceptedGap: "1m", covenants: { maxLtv: 0 } }))).to.deep.equal(["Deal_LtvLimit"]);
+  });
+
+  it("lets a low table pass down to its yield, and no table that is not low", () => {
+    const callable = purchase({ callableMonth: 12 });
+    const proposed = proposeCallPrices(parse(callable));
+    const lowered = (bps: number) => ({ ...callable, callPricesBps: proposed.with(20, proposed[20]! - bps) });
+    expect([listCodes(lowered(0)), listCodes(lowered(2))]).to.deep.equal([[], ["Deal_LowCallPrices"]]);
+    const low = { ...callable, callPricesBps: [0] };
+    const worst = /"acceptedYieldToWorst": "([-\d.]+)%"/.exec(tell(low))![1]!;
+    const worstBps = Math.round(100 * Number(worst));
+    expect(worstBps).to.be.closeTo(10_000 * reviewOf(low).yieldToWorst!.yield!, 1);
+    const accepting = (file: object, bps: number) => ({ ...file, acceptedYieldToWorstBps: bps });
+    expect(listCodes(accepting(low, worstBps))).to.deep.equal([]);
+    expect(reviewOf(accepting(low, worstBps)).acceptedRisks![0]!.en).to.contain(`as low as ${worst}%`);
+    expect(listCodes(accepting(low, worstBps + 1))).to.deep.equal(["Deal_LowCallPrices"]);
+    expect(listCodes(accepting(lowered(0), 50_000))).to.deep.equal(["Deal_NeedlessAcceptance"]);
+  });
+});
+
+describe("A stored application", () => {
+  it("keeps the floor that its file gave when it was submitted", () => {
+    const editions = [{}, { dealRules: 2 }, { dealRules: 3 }, { dealRules: DEAL_RULES }];
+    const floors = editions.map((one) => dealIn(JSON.stringify(TEMPLATE), rulesOf(one)).auction.floorBps);
+    expect(floors).to.deep.equal([1_000, 1_000, 1_000, 5_000]);
+  });
+});
