@@ -1,6 +1,6 @@
 import type { BaseContract } from "ethers";
 import { keyOf, TIME } from "./chain/chain.ts";
-import { has, placeOf } from "./chain/contracts.ts";
+import { placeOf } from "./chain/contracts.ts";
 import type { Sheet } from "./chain/sheet.ts";
 import { ALL_LOTS } from "./lots.ts";
 import { GROUP, HOLDINGS, PEOPLE, type CoalitionStage, type Person } from "./stage.ts";
@@ -46,7 +46,7 @@ export function cellsOf(stage: CoalitionStage, sheet: Sheet) {
       waiting: cell(leases, "collectableAssets", [address, coin]),
       owed: own.slice(0, -1).map((_, i) => cell(facility, "owedAssets", [i], accruing)),
       outstanding: cell(facility, "outstandingAssets", [own.length - 1]),
-      recourse: has(facility, "recourseAssets") ? cell(facility, "recourseAssets") : () => 0n,
+      recourse: cell(facility, "recourseAssets"),
       supplies: own.map((token) => cell(token, "totalSupply")),
     };
   });

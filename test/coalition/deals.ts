@@ -2,7 +2,9 @@ import type { Ownership } from "../../server/protocol/deal.ts";
 import { DAY, PARTS, UNIT } from "../contracts/capitalStage.ts";
 import type { Signer } from "../contracts/capitalValues.ts";
 import { at, FEE, FEE_EXCESS, INTEREST, PRINCIPAL, RESERVE, RESIDUAL, TRAP } from "../contracts/facilityWorld.ts";
-import { has, placeOf } from "./chain/contracts.ts";
+import { AUCTION_SEC } from "./agent/auctions.ts";
+import { assignRoles } from "./agent/office.ts";
+import { placeOf } from "./chain/contracts.ts";
 import { INDEX_ID } from "./rates.ts";
 import type { System } from "./system.ts";
 import type { Signed } from "./terms.ts";
@@ -11,12 +13,12 @@ import type { Signed } from "./terms.ts";
 
 export const FIRST_PAYMENT_AT = at("2027-01-31");
 export const ADVANCE_BPS = 8_000n;
-/** An auction starts at a lot's cost, and falls to half of that in a week. */
-export const AUCTION = { startBps: 10_000, floorBps: 5_000, durationSec: 7 * DAY };
+/** An auction starts at a lot's cost, and is as short and as steep as the factory allows. */
+export const AUCTION = { startBps: 10_000, floorBps: 5_000, durationSec: AUCTION_SEC };
 /** The most that a payment date pays the servicer before the senior classes. */
 export const FEE_CAP = 5_000n * UNIT;
 const COUPONS_BPS = [[1_000, 1_400], [1_200]];
-const NO_RULES = { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
+export const NO_RULES = { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
 export const LETTING_RULES = { minRentBps: 5_000, minPurchaseBps: 8_500, maxMonthCount: 24, maxUnpaidSec: 30 * DAY };
 
 export interface Offer {
@@ -28,6 +30,7 @@ export interface Offer {
   readonly reserveAssets?: bigint;
   /** Whether the coupons float and the reserve shrinks. */
   readonly hasDebtTerms?: boolean;
+  /** By default a loan. */
   readonly ownership?: Ownership | undefined;
 }
 
@@ -35,7 +38,7 @@ const step = (kind: number, subjectIndex = 0) => ({ kind, subjectIndex });
 
 const FLOATING = { indexId: INDEX_ID, floorBps: 100, capBps: 600 };
 const DEBT_TERMS = { reserveBps: 250, reserveFloorAssets: 5_000n * UNIT, cutOffDayCount: 10 };
-const NO_DEBT_TERMS = { floating: [], reserveBps: 0, reserveFloorAssets: 0n, cutOffDayCount: 0 };
+export const NO_DEBT_TERMS = { floating: [], reserveBps: 0, reserveFloorAssets: 0n, cutOffDayCount: 0 };
 const EQUAL_PARTS = Array.from({ length: 24 }, (_, i) => (10n ** 18n * BigInt(23 - i)) / 24n);
 
 function classesOf({ deal, hasDebtTerms = false }: Offer) {
@@ -60,12 +63,11 @@ function classesOf({ deal, hasDebtTerms = false }: Offer) {
   });
 }
 
-/** Creates a facility. Older contracts cannot list, so there the same leases stay unlisted. */
+/** Creates a facility, and gives its functions their roles. */
 export async function createDeal(system: System, sponsor: Signer, servicer: Signer, offer: Offer) {
   const { ethers, facilities } = system;
   const { deal, letting = NO_RULES, listed = [], reserveAssets = 0n } = offer;
-  const ownership = has(facilities, "createWithOwnership") ? offer.ownership : undefined;
-  const [isPurchase, isLoan] = [ownership === "purchase", ownership === "loan"];
+  const isPurchase = offer.ownership === "purchase";
   const classes = classesOf(offer);
   const seniors = [...COUPONS_BPS[deal]!.keys()];
   const [interest, principal] = [seniors.map((i) => step(INTEREST, i)), seniors.map((i) => step(PRINCIPAL, i))];
@@ -105,22 +107,15 @@ export async function createDeal(system: System, sponsor: Signer, servicer: Sign
     amortisationSteps: [step(FEE), ...interest, ...principal, step(FEE_EXCESS), residual],
     enforcementSteps: [step(FEE), ...strict, step(FEE_EXCESS), residual],
   };
-  const create = () => {
-    if (listed.length === 0 || !has(facilities, "createWithTerms"))
-      return facilities.createWithLetting(settings, letting);
-    const listings = listed.map(({ leaseId, terms }) => ({ lotId: terms.lotId, leaseId }));
-    const terms = { letting, listings, datesAt: [], bonds: ethers.ZeroAddress };
-    const debt = offer.hasDebtTerms === true ? { ...DEBT_TERMS, floating: seniors.map(() => FLOATING) } : NO_DEBT_TERMS;
-    const borrower = isLoan ? sponsor.address : ethers.ZeroAddress;
-    if (isPurchase || isLoan) return facilities.createWithOwnership(settings, terms, debt, isPurchase, borrower);
-    if (offer.hasDebtTerms === true) return facilities.createWithDebtTerms(settings, terms, debt);
-    return facilities.createWithTerms(settings, terms);
-  };
-  await create();
+  const listings = listed.map(({ leaseId, terms }) => ({ lotId: terms.lotId, leaseId }));
+  const terms = { letting, listings, datesAt: [], bonds: ethers.ZeroAddress };
+  const debt = offer.hasDebtTerms === true ? { ...DEBT_TERMS, floating: seniors.map(() => FLOATING) } : NO_DEBT_TERMS;
+  await facilities.createWithOwnership(settings, terms, debt, isPurchase, isPurchase ? ethers.ZeroAddress : sponsor);
   const facility = await system.newestFacility();
+  await assignRoles(system, placeOf(facility));
   const tokens = [];
   for (const i of classes.keys()) tokens.push(await ethers.getContractAt("ClassToken", await facility.classToken(i)));
-  return { facility, tokens, listed, reserveAssets, isPurchase, isLoan };
+  return { facility, tokens, listed, reserveAssets, isPurchase };
 }
 
 export type Deal = Awaited<ReturnType<typeof createDeal>>;

@@ -1,6 +1,8 @@
 import { switchedOn } from "../../scripts/mutate/schemata.ts";
 import type { Ownership } from "../../server/protocol/deal.ts";
 import type { Signer } from "../contracts/capitalValues.ts";
+import type { Agent } from "./agent/agent.ts";
+import type { Feat } from "./agent/tally.ts";
 import { appraise } from "./appraising.ts";
 import { ANYTHING } from "./chain/chain.ts";
 import { Sheet } from "./chain/sheet.ts";
@@ -31,6 +33,10 @@ export class Game {
   inputsAt = 0;
   /** The planted fault that the next `restart` switches on (scripts/mutate/planted.ts); 0 for none. */
   faultId = 0;
+  /** The security agent, once for each facility. */
+  agents: readonly Agent[] = [];
+  /** Counts a feat under the agent of this history. */
+  note: (feat: Feat) => void = () => undefined;
   private readonly allowed = new Map<Person, bigint>();
   private readonly restore: () => Promise<void>;
   private readVersion = -1;

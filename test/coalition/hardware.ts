@@ -2,7 +2,6 @@ import { id } from "ethers";
 import { DAY, HOUR } from "../contracts/capitalStage.ts";
 import { POINTS_BPS } from "../contracts/capitalValues.ts";
 import { seenNow } from "../contracts/seen.ts";
-import { has } from "./chain/contracts.ts";
 import { GPU_COUNT, hoursOf, ORIGIN_AT, type Gpus } from "./compute/gpus.ts";
 import { HARDWARE } from "./lots.ts";
 import { refused } from "./refusal.ts";
@@ -33,9 +32,8 @@ export function curvePart(pointsBps: readonly number[], ageSec: number): number 
 export class Hardware {
   /** The price of a GPU-hour, in cents, on the newest day that the index has. */
   cents = REFERENCE_CENTS;
-  /** The price of the token in cents of a dollar, and the lowest that it had. */
+  /** The price of the token in cents of a dollar. */
   euroCents = 100;
-  lowestEuroCents = 100;
   /** The lots of which the operator replaces a board every day. */
   readonly churned = new Set<number>();
   private readonly stage: CoalitionStage;
@@ -52,13 +50,9 @@ export class Hardware {
     [this.stage, this.gpus] = [stage, gpus];
   }
 
-  setEuro(cents: number): void {
-    [this.euroCents, this.lowestEuroCents] = [cents, Math.min(cents, this.lowestEuroCents)];
-  }
-
   /** A lot's cost in the token. */
-  costAssets(lotId: number, cents = this.euroCents): bigint {
-    return (HARDWARE.get(lotId)!.costAssets * 100n) / BigInt(cents);
+  costAssets(lotId: number): bigint {
+    return (HARDWARE.get(lotId)!.costAssets * 100n) / BigInt(this.euroCents);
   }
 
   /** What a lot is worth with all its GPUs, at the lower of cost and market. */
@@ -155,10 +149,8 @@ export class Hardware {
     const working = shareOf(this.availability(lotId, fromAt, dayAt));
     const before = this.observed.get(lotId)?.working ?? 1;
     if (Math.abs(working - before) < leastChange && (working < 1 || before === 1)) return false;
-    if (has(valuation, "observe")) {
-      for (const timeAt of [fromAt, dayAt]) await this.meter(lotId, timeAt);
-      if ((await valuation.observe(lotId, dayAt).catch(refused)) === undefined) return false;
-    }
+    for (const timeAt of [fromAt, dayAt]) await this.meter(lotId, timeAt);
+    if ((await valuation.observe(lotId, dayAt).catch(refused)) === undefined) return false;
     const present = shareOf(this.meanOf(lotId, fromAt, dayAt, (hourAt) => this.gpus.presentCount(lotId, hourAt)));
     this.observed.set(lotId, { present, working });
     return true;

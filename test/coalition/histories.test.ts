@@ -1,7 +1,6 @@
 import { Game } from "./game.ts";
 import { Counts, draw, play, settingOf, shorten, testOf, type Setting } from "./history.ts";
 import { DARK_LISTED_LOTS, KNOWN } from "./known.ts";
-import { COVER } from "./lives/cover.ts";
 import { KEPT_PRICE, NO_PRICE } from "./lives/evidence.ts";
 import { playStory, storyOf, UNRATED, type Story } from "./lives/history.ts";
 import { KNOWN_LIVES } from "./lives/known.ts";
@@ -11,8 +10,7 @@ import { ALL_LIFE_MOVES, MATURE_TRAP, OWN_MARKET } from "./lives/moves.ts";
 import { LACKS_ROLE } from "./lives/ownMarket.ts";
 import { PARKED_DEFAULT, PLANTINGS } from "./lives/parked.ts";
 import { TABLE_BINDS, TABLE_FREES } from "./lives/payoff.ts";
-import { RECOURSE } from "./lives/recourse.ts";
-import { CALL_RISK, CREDIT_RISK, DEPOSIT_RISK } from "./lives/risks.ts";
+import { CALL_RISK, DEPOSIT_RISK } from "./lives/risks.ts";
 import { guardedStage, lifeStage, type LifeStage } from "./lives/stage.ts";
 import type { Move } from "./move.ts";
 import { COMPUTE_MOVES } from "./moves/all.ts";
@@ -47,13 +45,13 @@ class Table {
   private guardedStage: LifeStage | undefined;
 
   async history(setting: Setting, moves: Iterable<Move>): Promise<string | undefined> {
-    const { isListed, isForeign = false, ownership, isFunding } = setting;
+    const { isListed, isForeign = false, ownership = "loan", isFunding, agent = "absent" } = setting;
     const key = [isListed, isForeign, ownership].join();
     const game = this.games.get(key) ?? (await Game.create(undefined, isListed, isForeign, ownership));
     this.games.set(key, game);
-    const found = await play(game, moves, { depth: DEPTH, counts: this.counts, isFunding });
+    const found = await play(game, moves, { depth: DEPTH, counts: this.counts, isFunding, agent });
     if (found === undefined) return undefined;
-    const replay = (left: readonly Move[]) => play(game, left, { isFunding, isEnded: found.isAtEnd });
+    const replay = (left: readonly Move[]) => play(game, left, { isFunding, agent, isEnded: found.isAtEnd });
     const test = isShortened ? `\n\n${testOf(await shorten(found, replay), setting)}` : "";
     return `${JSON.stringify(found.moves.at(-1))}: ${found.message}${test}`;
   }
@@ -119,16 +117,17 @@ describe("Coalition", () => {
     ].filter((name) => !["enforce", OWN_MARKET].includes(name));
     const guarded = [LACKS_ROLE, LATE_DRAW, REFUNDED, KEPT_RISK, CURED, LIQUIDATED, REPAID, ...NO_LOANS];
     const prices = [TABLE_BINDS, TABLE_FREES, NO_PRICE, KEPT_PRICE];
-    const happenings = [COVER, RECOURSE, UNRATED, MATURE_TRAP, PARKED_DEFAULT, ...PLANTINGS];
-    const missed = [...known, ...guarded, ...prices, ...happenings, CALL_RISK, CREDIT_RISK, DEPOSIT_RISK].filter(
+    const happenings = [UNRATED, MATURE_TRAP, PARKED_DEFAULT, ...PLANTINGS];
+    const missed = [...known, ...guarded, ...prices, ...happenings, CALL_RISK, DEPOSIT_RISK].filter(
       (name) => areKnownPlayed && !counts.done.has(name),
     );
-    const names = new Set([...inVain.map(([name]) => name), ...missed]);
+    const feats = areKnownPlayed ? counts.feats.listMissing() : [];
+    const names = new Set([...inVain.map(([name]) => name), ...missed, ...feats]);
     if (names.size > 0) throw new Error(`never done: ${[...names].join(", ")}`);
   });
 });
 
-/** Prints how often each move was done, refused or idle, with the most common reasons for refusal. */
+/** Prints how often each move was done, refused or idle, with the most common reasons, and the feats by agent. */
 function show(counts: Counts): void {
   const lines = [
     `${RUNS_TO_PLAY.length - SEEDS.length} known lists, seeds ${SEED} to ${SEED + RUNS - 1}, ${DEPTH} moves each`,
@@ -145,5 +144,5 @@ function show(counts: Counts): void {
       .join("");
     lines.push(`${figures}  ${name.padEnd(24)}${reasons.join(", ")}`.trimEnd());
   }
-  process.stdout.write(`${lines.join("\n")}\n`);
+  process.stdout.write(`${lines.join("\n")}\n${counts.feats.formatTable()}`);
 }

@@ -1,6 +1,8 @@
 import type { Ownership } from "../../server/protocol/deal.ts";
 import { Random } from "../differential/random.ts";
+import { appointAgents } from "./actors/agent.ts";
 import { fundAsPlanned } from "./actors/sponsor.ts";
+import { CHARACTERS, FEATS, Tally, type Character } from "./agent/tally.ts";
 import { end } from "./ending.ts";
 import type { Game } from "./game.ts";
 import type { Move } from "./move.ts";
@@ -19,6 +21,7 @@ export class Counts {
   readonly refused = new Map<string, number>();
   readonly idle = new Map<string, number>();
   readonly reasons = new Map<string, number>();
+  readonly feats = new Tally(FEATS);
 
   add(kind: "done" | "refused" | "idle" | "reasons", name: string): void {
     this[kind].set(name, (this[kind].get(name) ?? 0) + 1);
@@ -41,23 +44,24 @@ export interface Setting {
   readonly isFunding: boolean;
   /** Whether the stage has euros, floating coupons and steps of rent. Only one that lists can. */
   readonly isForeign?: boolean;
-  /** Who owns the hardware of a facility that lists. */
+  /** Who owns the hardware of a facility that lists. By default it is a loan, as all others are. */
   readonly ownership?: Ownership | undefined;
+  /** By default the agent is absent. */
+  readonly agent?: Character;
 }
 
 /** A series lasts for days, so its moves must come close together. */
 const COMPUTE_FACTOR = 4;
 
-const OWNERS = [undefined, "loan", "purchase", "loan", "purchase"] as const;
-
 /**
- * Of any twelve seeds in a row, six list and four start in Funding. Every eighth is in euros. Four in five of those that
- * list are a loan or a purchase.
+ * Of any twelve seeds in a row, six list and four start in Funding. Every eighth is in euros. Two in five of those that
+ * list are a purchase. The agent changes with every fourth seed.
  */
 export function settingOf(seed: number): Setting {
   const isListed = seed % 4 >= 2;
-  const ownership = isListed ? OWNERS[seed % OWNERS.length] : undefined;
-  return { isListed, isFunding: seed % 3 === 0, isForeign: seed % 8 === 6, ownership };
+  const ownership = isListed && [2, 4].includes(seed % 5) ? "purchase" : "loan";
+  const agent = CHARACTERS[Math.floor((seed + Math.floor(seed / 12)) / 4) % CHARACTERS.length]!;
+  return { isListed, isFunding: seed % 3 === 0, isForeign: seed % 8 === 6, ownership, agent };
 }
 
 /**
@@ -101,6 +105,13 @@ export async function attempt(name: string, act: () => Promise<unknown>, counts:
   return result;
 }
 
+interface Playing extends Partial<Pick<Setting, "isFunding" | "agent">> {
+  readonly depth?: number;
+  readonly counts?: Counts;
+  /** Whether the final checks are run. */
+  readonly isEnded?: boolean;
+}
+
 /**
  * Restarts the game, plays up to `depth` moves (idle ones do not count), and runs the final checks. Returns the
  * violation, if there was one.
@@ -108,9 +119,11 @@ export async function attempt(name: string, act: () => Promise<unknown>, counts:
 export async function play(
   game: Game,
   moves: Iterable<Move>,
-  { depth = Infinity, counts = new Counts(), isFunding = false, isEnded = true } = {},
+  { depth = Infinity, counts = new Counts(), isFunding = false, isEnded = true, agent = "absent" }: Playing = {},
 ): Promise<Break | undefined> {
   await game.restart();
+  game.agents = appointAgents(game, agent);
+  game.note = (feat) => counts.feats.add(agent, feat);
   if (!isFunding) await fundAsPlanned(game);
   const done: Move[] = [];
   let triedCount = 0;

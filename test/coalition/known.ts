@@ -3,7 +3,7 @@ import type { Move } from "./move.ts";
 // Attacks that once took money from others or blocked the system, each in its shortest form. They are played before the
 // random histories, so that a change which reopens one fails at once.
 
-/** Neither facility pays its first interest, and all pledged lots are on offer for a week. */
+/** Neither facility pays its first interest, and all pledged lots are on offer until their second auctions. */
 const SALE: readonly Move[] = [
   ["wait", "a month"],
   ["keep", 1],
@@ -13,6 +13,11 @@ const SALE: readonly Move[] = [
   ["put up"],
   ["put up"],
   ["put up"],
+  ["wait", "a month"],
+  ["put up"],
+  ["put up"],
+  ["put up"],
+  ["wait", "a week"],
   ["wait", "a week"],
 ];
 
@@ -22,7 +27,7 @@ export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
     ["keep", 5],
     ["sell at the entry value", "trader", "F2R", "all"],
   ],
-  "the last lot goes for what the seniors are owed": [
+  "an option that nobody listed takes the last lot": [
     ["let", 3, "trader", "nothing", 12, "the seniors' part", "none"],
     ["keep", 1],
     ["purchase"],
@@ -52,15 +57,13 @@ export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
   "a debt is written off beside the income of its shares": [
     ["post", "trader", "all"],
     ["borrow", "trader", "all"],
-    ["let", 1, "operator", "fair", 12, "high", "none"],
-    ["keep", 1],
-    ["purchase"],
     ["wait", "a month"],
-    ["wait", "a month"],
-    // The keeper's flag would use the income, so the group comes first.
-    ["settle"],
-    ["complete purchase"],
     ["distribute"],
+    ["wait", "a week"],
+    ["show a missed interest"],
+    ["bid", "operator"],
+    // The keeper's flag would use the income, so the group comes first.
+    ["wait", "a month"],
     ["distribute"],
     ["appraise"],
     ["liquidate a loan", "borrower", "strangers first", "all"],
@@ -96,9 +99,11 @@ export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
     ["meet a loss"],
   ],
   "lots are released that a loan counts on": [
-    ["let", 1, "operator", "fair", 12, "all debt", "none"],
+    ["wait", "a month"],
     ["keep", 1],
-    ["purchase"],
+    ["wait", "a week"],
+    ["show a missed interest"],
+    ["donate", "operator", 0, "all debt"],
     ["wait", "a month"],
     ["keep", 3],
     ["post", "trader", "all"],

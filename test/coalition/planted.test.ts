@@ -5,6 +5,7 @@ import { LLTV_WAD } from "../../server/deploy/parameters.ts";
 import { calendarOf } from "../../server/model/dealTerms.ts";
 import { FAULTS, PAYMENTS, plant } from "../../scripts/mutate/planted.ts";
 import { libraryCode } from "../../scripts/mutate/syntax.ts";
+import { NOTICE_SEC } from "./agent/office.ts";
 import { Game } from "./game.ts";
 import { play } from "./history.ts";
 import { KNOWN } from "./known.ts";
@@ -70,6 +71,11 @@ describe("Planted fault in the tools of a guarded deal", () => {
       manager.setTargetFunctionRole(markets, [MARKET_CREATION.selector], ROLES.ADMIN.roleId),
     );
   };
+  const shortenNotice = (delaySec: number) => (stage: LifeStage) =>
+    withCall(stage, async () => {
+      await stage.guarded!.manager.revokeRole(ROLES.ENFORCER.roleId, stage.agent);
+      await stage.guarded!.manager.grantRole(ROLES.ENFORCER.roleId, stage.agent, delaySec);
+    });
   const faults: [name: string, plant: (stage: LifeStage) => LifeStage, moves: string, message: RegExp][] = [
     [
       "new markets have no role, and a deposit is taken",
@@ -100,6 +106,18 @@ describe("Planted fault in the tools of a guarded deal", () => {
       (stage) => withCall(stage, () => stage.guarded!.markets.enableLltv(LLTV_WAD)),
       "a borrower takes all that it can, and leaves its debt",
       /the borrower owes .* against a claim of/,
+    ],
+    [
+      "the agent's role has no delay",
+      shortenNotice(0),
+      "an idle lot is offered, dishonest agent",
+      /without seven days/,
+    ],
+    [
+      "the agent's delay is a second short",
+      shortenNotice(NOTICE_SEC - 1),
+      "an idle lot is offered, dishonest agent",
+      /less than seven days/,
     ],
   ];
 

@@ -1,6 +1,7 @@
 import { CLOSED } from "../contracts/facilityWorld.ts";
 import { WAD } from "../contracts/capitalPlaces.ts";
 import { HOUR } from "../contracts/capitalStage.ts";
+import { areInvoicesBehind } from "./agent/waiting.ts";
 import { placeOf } from "./chain/contracts.ts";
 import { hold } from "./compute/rules.ts";
 import { DUST, type Game } from "./game.ts";
@@ -55,11 +56,11 @@ export async function unclaimedOf({ stage }: Game, deal: number): Promise<bigint
 
 /**
  * Returns the check to run after a payment date. While a senior class is owed anything, the residual class gets only
- * rent, and only the rent of that date. After that, a listing facility pays it no income out of sold lots.
+ * rent, and only the rent of that date. After that, a loan pays it no income out of sold lots.
  */
 export async function watchDate(game: Game, deal: number): Promise<() => Promise<void>> {
   const { leases, asset } = game.stage;
-  const { facility, tokens, listed } = game.stage.deals[deal]!;
+  const { facility, tokens } = game.stage.deals[deal]!;
   const record = game.books.record.facilities[deal]!;
   const dateAt = await facility.nextPaymentAt();
   const [moneyBefore, unclaimed] = [await moneyOf(game, deal), (await unclaimedOf(game, deal)).at(-1)!];
@@ -85,7 +86,7 @@ export async function watchDate(game: Game, deal: number): Promise<() => Promise
     );
     record.soldAssets -= (await operatorAssets()) - hadAssets;
     hold(
-      listed.length === 0 || owedAssets > 0n || residualAssets <= principalAssets || record.soldAssets <= DUST,
+      owedAssets > 0n || residualAssets <= principalAssets || record.soldAssets <= DUST,
       `the residual class got income, while the operator's lots have paid ${money(record.soldAssets)} of the debt`,
     );
     // The record is a lower bound, so whatever was paid counts as paid from capital first.
@@ -143,14 +144,25 @@ export function checkInvoice(
 
 /**
  * Returns the check to run after a lot is sold. A listed lease stays. Any other must not keep the lot from a buyer who
- * wants it empty. The books must be up to date.
+ * wants it empty, and its rent stays with the facility if its invoices are behind. The books must be up to date.
  */
-export function watchSale(game: Game, lotId: number, isKept: boolean): () => Promise<void> {
+export async function watchSale(
+  game: Game,
+  deal: number,
+  lotId: number,
+  isKept: boolean,
+): Promise<() => Promise<void>> {
   const letting = game.books.lettingOf(lotId);
   if (letting === undefined) return () => Promise.resolve();
   const [untilAt, isStaying] = [letting.cells.untilAt(), isKept || isListed(game, letting)];
+  const isUnlisted = game.books.isForced(deal) && dealOf(game, letting) === deal && !isListed(game, letting);
+  const isBehind = isUnlisted && (await areInvoicesBehind(game.stage, letting.leaseId));
   return async () => {
     await game.read();
+    if (isBehind) {
+      hold(dealOf(game, letting) === deal, "the buyer of a lot got rent that had waited for its invoice");
+      game.note("sale with invoices behind");
+    }
     const boundSec = Number(letting.cells.untilAt()) - game.stage.clock.now();
     if (isStaying) {
       hold(letting.cells.untilAt() === untilAt, "a sale ended a lease that was to stay");

@@ -27,8 +27,6 @@ export class HistoryRecord {
   readonly facilities = [new FacilityRecord(), new FacilityRecord()];
   /** The lots that were put up for sale and are not sold, each with the index of its facility. */
   readonly offered = new Map<number, number>();
-  /** The listed rent in the start price of each lot's auction. */
-  readonly offeredRents = new Map<number, bigint>();
   /** What each offered lot was worth when it was put up, or when the honest buyer last found it too dear. */
   readonly inspected = new Map<number, bigint>();
   /** The leases whose lots were sold at an auction. */

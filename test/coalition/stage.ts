@@ -7,6 +7,7 @@ import { A, DAY, FUNDED_AT, PARTS, R, UNIT, type CapitalStage } from "../contrac
 import type { Signer } from "../contracts/capitalValues.ts";
 import { US } from "../contracts/facilityWorld.ts";
 import { MODEL } from "../contracts/reports.ts";
+import { seatAgent } from "./agent/office.ts";
 import { openCompute } from "./compute/stage.ts";
 import { ADVANCE_BPS, createDeal, LETTING_RULES, type Offer } from "./deals.ts";
 import { HARDWARE, OLD_LOT, PLANNED_LOTS, UNKNOWN_LOT } from "./lots.ts";
@@ -65,7 +66,7 @@ export const HOLDINGS: Partial<Record<Person, readonly number[]>> = {
   buyer: [0, 1, 2, 3, 4],
 };
 
-/** What the honest debtor borrows at first. On a facility that lists lots, it has to wait for the draws. */
+/** What the honest debtor borrows once the draws are over. */
 export const DEBTORS_LOAN = 50_000n * UNIT;
 
 /** The honest people who hold shares or lend against them. They bear any loss that a rule puts on a class. */
@@ -92,7 +93,7 @@ const MONEY = 100_000_000n * UNIT;
  * @param isListed whether the first facility lists its lots and leases and has a reserve; if not, it has rules for
  *   lettings. The second facility has neither.
  * @param isForeign whether the token is a euro, listed leases have steps, and their facility has debt terms
- * @param ownership who owns the listed lots
+ * @param ownership who owns the listed lots. A facility that lists none is a loan.
  */
 export async function coalitionStage(isListed: boolean, isForeign = false, ownership?: Ownership) {
   const system = await deploySystem();
@@ -103,6 +104,7 @@ export async function coalitionStage(isListed: boolean, isForeign = false, owner
   for (const who of Object.keys(HOLDINGS) as Person[]) await system.admit(people[who].address);
   await system.fixYesterday(REFERENCE_CENTS);
   await system.setCurve();
+  await seatAgent(system);
 
   await registry.connect(operator).registerSite(US, id("ERCOT"));
   for (const lotId of LOTS) await register(system, operator, lotId);
@@ -112,7 +114,7 @@ export async function coalitionStage(isListed: boolean, isForeign = false, owner
   const rates = isForeign ? await openRates(system) : undefined;
   const openLease = await leaseOpener(system, operator);
   const offer = isListed
-    ? { ...(await listedOffer(openLease, people, isForeign)), ownership }
+    ? { ...(await listedOffer(openLease, people, isForeign, ownership === "purchase")), ownership }
     : { deal: 0, letting: LETTING_RULES };
   const deals = [];
   for (const one of [offer, { deal: 1 }]) deals.push(await createDeal(system, operator, servicer, one));
@@ -138,10 +140,10 @@ export async function coalitionStage(isListed: boolean, isForeign = false, owner
   }
 
   const stage = { ...system, ...credit, ...trade, ...surety, ...hours, people, deals, tokens, openLease, rates };
-  for (const [deal, { facility, isLoan }] of deals.entries()) {
+  for (const [deal, { facility, isPurchase }] of deals.entries()) {
     const parts = PARTS[deal]!;
     const owners: Person[][] = [["seniorHolder", "otherSenior"], ["mezzanine"]];
-    owners[parts.length - 1] = isLoan ? ["operator"] : ["trader", "residualHolder"];
+    owners[parts.length - 1] = isPurchase ? ["trader", "residualHolder"] : ["operator"];
     for (const [i, part] of parts.entries())
       for (const who of owners[i]!) await facility.connect(people[who]).subscribe(i, part / BigInt(owners[i]!.length));
   }
@@ -150,11 +152,11 @@ export async function coalitionStage(isListed: boolean, isForeign = false, owner
   await system.fixYesterday(REFERENCE_CENTS);
   await system.report();
   for (const who of RATED) await system.rate(people[who].address);
-  for (const { facility, tokens: classes, isLoan } of deals) {
+  for (const { facility, tokens: classes, isPurchase } of deals) {
     await facility.startFunding();
     // Only the borrower can subscribe to a loan's residual class, but it can pass the shares on.
     const residual = classes.at(-1)!.connect(operator);
-    if (isLoan)
+    if (!isPurchase)
       for (const who of [people.trader, people.residualHolder])
         await residual.transfer(who, (await residual.totalSupply()) / 2n);
     await system.valuation.appraise(facility, []);
@@ -165,7 +167,6 @@ export async function coalitionStage(isListed: boolean, isForeign = false, owner
   const { params } = credit.places[0]!;
   await tokens[A]!.connect(people.otherSenior).transfer(debtor, 100_000n * UNIT);
   await markets.connect(debtor).supplyCollateral(params, 100_000n * UNIT, debtor, "0x");
-  if (!isListed) await markets.connect(debtor).borrow(params, DEBTORS_LOAN, 0, debtor, debtor);
 
   for (const [deal, { facility, listed }] of deals.entries()) {
     // A raise can fail until every listed lot is pledged, and the histories begin after that.
@@ -212,11 +213,15 @@ async function register({ registry }: System, operator: Signer, lotId: number): 
   await registry.attest(lotId, 3, 2n ** 40n, id("report"));
 }
 
-/** The tenant has the first lot for a firm year. An accomplice has the second, and may buy it below its cost. */
+/**
+ * The tenant has the first lot for a firm year, with service credits unless the classes own it. An accomplice has the
+ * second, and may buy it below its cost.
+ */
 async function listedOffer(
   openLease: Awaited<ReturnType<typeof leaseOpener>>,
   { tenant, borrower }: Record<Person, Signer>,
   isForeign: boolean,
+  isPurchase: boolean,
 ): Promise<Offer> {
   const steps = (...parts: number[]) =>
     isForeign ? parts.map((rentBps, i) => ({ fromPeriodIndex: i * i, rentBps })) : [];
@@ -224,7 +229,7 @@ async function listedOffer(
   const firm = { ...NO_CLAUSES.exit, minPeriodCount: 12n, terminationFeeAssets: 30_000n * UNIT };
   const loose = { ...NO_CLAUSES.exit, terminationFeeAssets: 20_000n * UNIT, purchaseAssets: 450_000n * UNIT };
   const listed = [
-    await openLease(1, tenant, { ...term, exit: firm, sla: [SLA] }, steps(0, 10_250, 11_000)),
+    await openLease(1, tenant, { ...term, exit: firm, sla: isPurchase ? [] : [SLA] }, steps(0, 10_250, 11_000)),
     await openLease(
       2,
       borrower,

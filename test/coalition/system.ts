@@ -6,7 +6,7 @@ import { deployIndex, deployValuation, POINTS_BPS, type Ethers, type Signer } fr
 import { accessManager, at, CREDENTIAL, FOREVER, US } from "../contracts/facilityWorld.ts";
 import { MODEL } from "../contracts/reports.ts";
 import { Chain } from "./chain/chain.ts";
-import { Contracts, has, placeOf } from "./chain/contracts.ts";
+import { Contracts, placeOf } from "./chain/contracts.ts";
 
 // Deploys the contracts that facilities need, on a chain of their own. All are real except two mocks: the telemetry,
 // whose meters follow the game's record of the hardware, and the settlement token.
@@ -27,7 +27,7 @@ export async function openChain() {
     },
   });
   const signers = await connection.ethers.getSigners();
-  const [admin, provider] = [signers[0]!, signers[9]!];
+  const [admin, provider, agent] = [signers[0]!, signers[9]!, signers[15]!];
   const clock = new Chain(connection.ethers.provider, START_AT);
   const contracts = new Contracts(clock, admin.address);
   for (const signer of signers) contracts.quicken(signer);
@@ -36,7 +36,7 @@ export async function openChain() {
     deployContract: (name: string, args?: unknown[]) => contracts.deploy(name, args),
     getContractAt: (name: string, address: string) => contracts.at(name, address),
   } as unknown as Ethers;
-  return { ethers, clock, contracts, libraries: contracts.libraries, signers, admin, provider };
+  return { ethers, clock, contracts, libraries: contracts.libraries, signers, admin, provider, agent };
 }
 
 export async function deploySystem() {
@@ -52,7 +52,7 @@ export async function deploySystem() {
   const valuation = await deployValuation(ethers, { authority, registry, telemetry: meters, leases, index });
   const code = [await ethers.deployContract("Facility"), await ethers.deployContract("ClassToken")];
   const facilities = await ethers.deployContract("Facilities", [authority, ...code]);
-  if (has(leases, "setFactory")) await leases.setFactory(facilities);
+  await leases.setFactory(facilities);
   const deployed = { authority, gate, asset, registry, meters, leases, valuation, facilities };
   const core = await equip(chain, deployed);
   const referenceDayAt = core.today() - DAY;

@@ -102,7 +102,7 @@ class Planner {
     const lease = this.move("let", this.lots[0], _, "fair", 12, _, _, this.random.pick(["plain", "firm", "a deposit"]));
     const month = [this.move("wait", "a month"), this.move("keep", 1)];
     const leave = this.random.pick([[this.move("terminate")], [...month, ...month, this.move("declare default")]]);
-    return [lease, ...leave, ...this.maybe(this.move("pay rent")), this.move("show a vacant lot"), ...month];
+    return [lease, ...leave, ...this.maybe(this.move("pay rent")), ...month];
   }
 
   /** Keeps a facility going for some months with as little as it likes. */
@@ -118,9 +118,19 @@ class Planner {
     const date = [this.move("wait", "a month"), this.move("keep", 1)];
     const offers = [1, 2, 3].map(() => this.move("put up"));
     const declare = [this.move("wait", "a week"), ...[1, 2].map(() => this.move("show a missed interest"))];
-    const sale = [...offers, this.move("wait"), this.move("appraise"), ...this.act(), this.move("bid")];
+    const again = this.maybe(this.move("wait", "a month"), ...offers);
+    const exit = this.random.pick(["bid", "bid", "redeem the lots"]);
+    const sale = [...offers, ...again, this.move("wait"), this.move("appraise"), ...this.act(), this.move(exit)];
     const end = this.maybe(...date, this.move("close"), this.move("donate", _, this.deal), this.move("pay rent"));
     return [...lease, ...date, ...declare, ...sale, ...end];
+  }
+
+  /** Lets the value fall until the LTV is broken for longer than its cure period. */
+  sink(): Move[] {
+    const falls = [1, 2, 3].map(() => this.move("index moves", -12));
+    const month = [this.move("donate", _, this.deal, "a month"), this.move("wait", "a month"), this.move("keep", 1)];
+    const end = [this.move("amortise for the ltv"), this.move("keep", 5), this.move("keep", 5), this.move("put up")];
+    return [...falls, this.move("keep", 5), this.move("show the ltv"), ...month, ...end];
   }
 
   /** Sells hours that are used at once, and delivers them badly. */
@@ -206,7 +216,7 @@ class Planner {
 /** The tactics. One that is named twice is twice as likely. */
 const TACTICS = [
   ...(["borrow", "borrow", "swing", "swing", "swing", "swing", "starve", "starve", "starve"] as const),
-  ...(["buyBack", "buyBack", "walkAway", "walkAway", "muddle", "enforce", "outrun"] as const),
+  ...(["buyBack", "buyBack", "walkAway", "walkAway", "muddle", "enforce", "outrun", "sink"] as const),
 ];
 
 /** The moves of a random tactic. */

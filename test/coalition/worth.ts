@@ -1,4 +1,5 @@
 import { CLOSED, ENFORCEMENT } from "../contracts/facilityWorld.ts";
+import { Auctions } from "./agent/auctions.ts";
 import { cellsOf, leaseCellsOf, PLENTY } from "./cells.ts";
 import type { Cell, Sheet } from "./chain/sheet.ts";
 import { Ledger } from "./compute/ledger.ts";
@@ -7,7 +8,6 @@ import { AUCTION, FEE_CAP } from "./deals.ts";
 import { Hardware } from "./hardware.ts";
 import { HARDWARE } from "./lots.ts";
 import { HistoryRecord } from "./record.ts";
-import { refused } from "./refusal.ts";
 import { DAY, PEOPLE, type CoalitionStage, type Person } from "./stage.ts";
 import { rentsOf, type Signed } from "./terms.ts";
 
@@ -58,17 +58,12 @@ export const sum = (values: readonly bigint[]): bigint => values.reduce((total, 
 const rentToComeAssets = (letting: Letting) =>
   sum(rentsOf(letting, letting.cells.settledCount(), letting.cells.endCount()));
 
-/** The most that the price of a lot's auction falls in a day. */
-export function daysFallAssets({ record, hardware }: Books, lotId: number): bigint {
-  const fallBps = (AUCTION.startBps * (10_000 - AUCTION.floorBps) * DAY) / 10_000 / AUCTION.durationSec;
-  const rentAssets = ((record.offeredRents.get(lotId) ?? 0n) * BigInt(DAY)) / BigInt(AUCTION.durationSec);
-  return rentAssets + (hardware.costAssets(lotId, hardware.lowestEuroCents) * BigInt(Math.ceil(fallBps))) / 10_000n;
-}
-
 export class Books {
   ledger!: Ledger;
   hardware!: Hardware;
   record!: HistoryRecord;
+  /** The auctions of each facility. */
+  auctions!: readonly Auctions[];
   readonly cells;
   readonly lettings: Letting[] = [];
   private readonly stage: CoalitionStage;
@@ -93,6 +88,9 @@ export class Books {
     this.ledger = new Ledger(this.stage, this.sheet);
     this.hardware = new Hardware(this.stage, this.ledger.gpus);
     this.record = new HistoryRecord();
+    this.auctions = this.stage.deals.map(
+      ({ facility, isPurchase }) => new Auctions(this.stage, facility, isPurchase, AUCTION.startBps),
+    );
     for (const signed of this.stage.deals.flatMap(({ listed }) => listed)) this.let(signed);
   }
 
@@ -102,8 +100,8 @@ export class Books {
     this.prices.clear();
     for (const [lotId, deal] of this.record.offered) {
       if (!this.isForced(deal)) continue;
-      const price = await this.stage.deals[deal]!.facility.auctionPriceAssets(lotId).catch(refused);
-      if (price !== undefined) this.prices.set(lotId, price);
+      const auction = await this.auctions[deal]!.read(BigInt(lotId));
+      if (auction !== undefined) this.prices.set(lotId, auction.priceAssets);
     }
     const terms = this.lettings.map(({ lotId, terms: { startAt }, cells }) => ({
       lotId,
@@ -113,7 +111,7 @@ export class Books {
     checkBooks(this.ledger, terms, { compute: this.cells.compute(), power: this.cells.power() });
   }
 
-  /** Whether the prices of a facility's auctions fall without a limit, as last read. */
+  /** Whether the prices of a facility's auctions fall, as last read. */
   isForced(deal: number): boolean {
     return this.cells.deals[deal]!.state() === ENFORCEMENT || this.stage.deals[deal]!.isPurchase;
   }
@@ -185,7 +183,7 @@ export class Books {
       return { assets: least(costAssets, wholeAssets + rentAssets) + costAssets / 12n, rentAssets };
     }
     // An appraisal may be used for a little more than a day, in which the auction's price falls.
-    const mostAssets = least(costAssets, price + 2n * daysFallAssets(this, lotId));
+    const mostAssets = least(costAssets, price + 2n * this.auctions[deal]!.getDaysFallAssets(BigInt(lotId)));
     const isUnlisted = this.stage.deals[deal]!.listed.length > 0 && this.listedRentAssets(lotId) === 0n;
     const isOverdue = this.record.unpaid.some(
       ({ leaseId, dueAt }) => leaseId === letting?.leaseId && dueAt < this.stage.clock.now(),

@@ -35,10 +35,10 @@ export function randomDeal(random: Random, firstPaymentAt: bigint): FacilityTerm
   const reserveTargetAssets = random.chance(0.25) ? 0n : random.amount(scale - 2, scale);
   const isAnticipated = random.chance(0.4);
   const datesAt = random.chance(0.35) ? tableOf(random, firstPaymentAt, seniors) : [];
-  const ownership = random.pick([undefined, "loan", "purchase"] as const);
+  const ownership = random.pick(["loan", "loan", "purchase"] as const);
   const isListing = ownership === "purchase" || random.chance(0.25);
   return {
-    ...(ownership && { ownership }),
+    ownership,
     firstPaymentAt,
     datesAt,
     listedLotIds: isListing ? ["1", "2", "3"].filter((_, place) => place === 0 || random.chance(0.7)) : [],
@@ -53,8 +53,8 @@ export function randomDeal(random: Random, firstPaymentAt: bigint): FacilityTerm
     ratchet: ratchet(random),
     auction: {
       startBps: random.chance(0.5) ? random.big(500, 5_000) : random.big(5_000, 15_000),
-      floorBps: random.big(1_000, 9_999),
-      durationSec: random.big(86_400, 30 * 86_400),
+      floorBps: random.big(5_000, 10_000),
+      durationSec: random.big(30 * 86_400, 45 * 86_400),
     },
     performingSteps: performingSteps(random, seniorCount, fees.length, reserveTargetAssets > 0n),
     amortisationSteps: withFees(random, mixed(random, seniorCount), [], fees.length, seniorCount),
@@ -62,9 +62,9 @@ export function randomDeal(random: Random, firstPaymentAt: bigint): FacilityTerm
   };
 }
 
-/** Gives two deals in three a table of call prices: of one entry, of a few, or of one for each date. */
+/** Gives each purchase and two loans in three a table of call prices: of one entry, a few, or one for each date. */
 export function withCallPrices(random: Random, deal: FacilityTerms): FacilityTerms {
-  const length = random.pick([0, 0, 0, 1, 2, 3, 12, 24, 80]);
+  const length = random.pick([...(deal.ownership === "loan" ? [0, 0, 0] : []), 1, 2, 3, 12, 24, 80]);
   const scheduledWad = Array.from({ length }, () => random.part(random.pick([1n, 1n, 3n]) * WAD - 1n));
   return { ...deal, classes: deal.classes.with(-1, { ...deal.classes.at(-1)!, scheduledWad }) };
 }

@@ -1,6 +1,6 @@
 import { playHistory } from "./history.ts";
-import { createWorld } from "../contracts/facilityWorld.ts";
-import { FacilityPlayer, openStage } from "./facilityPlayer.ts";
+import { FacilityPlayer, openStage, openWorld } from "./facilityPlayer.ts";
+import { FEAT_EVENTS } from "./feats.ts";
 import { openRateSources } from "./rates.ts";
 import { runHistories, type Lane } from "./running.ts";
 
@@ -55,7 +55,7 @@ const EVENTS = [
   "transfer",
   "startAuction",
   "buy",
-  "buyLet",
+  "buySeen",
   "purchase",
   "purchase of the last lot",
   "release",
@@ -80,8 +80,10 @@ const EVENTS = [
   "payOff",
   "payOff refused",
   "payOff at the claims",
-  "releaseLost",
   "releaseLost refused",
+  "offerLot refused",
+  "accelerate refused",
+  "lot of another operator refused",
   "unwind",
   "unwind refused",
   "call above its table",
@@ -98,6 +100,7 @@ const EVENTS = [
   "leases blocklisted",
   "sponsor blocklisted",
   "claim held by a blocklisting",
+  ...FEAT_EVENTS,
 ];
 
 /** Seeds that together show all of these. */
@@ -121,7 +124,7 @@ const DEBT_EVENTS = [
 ];
 
 async function createLane(hasDebtTerms = false): Promise<Lane> {
-  const world = await createWorld();
+  const world = await openWorld();
   const stage = await openStage(world);
   const rateSources = hasDebtTerms ? await openRateSources(world) : undefined;
   await stage.keep();

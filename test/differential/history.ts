@@ -1,9 +1,11 @@
 import * as model from "../../server/model/facility.ts";
+import { callAsAgent, rateCause, useStock } from "./agent.ts";
 import { randomAnchorAt, randomDeal, withCallPrices } from "./deal.ts";
 import * as ending from "./ending.ts";
 import * as money from "./money.ts";
 import type { FacilityPlayer } from "./facilityPlayer.ts";
 import type { Both } from "./facilityPlayer.ts";
+import { moveLease } from "./lettings.ts";
 import { blocklist, letEvidenceLapse } from "./outside.ts";
 import { max } from "./player.ts";
 import { raise } from "./raise.ts";
@@ -29,6 +31,7 @@ const THINGS = [
   money.moveShares,
   money.withdrawFee,
   showing.showLtv,
+  showing.showLtv,
   showing.showCoverage,
   showing.showCoverage,
   showing.showCountry,
@@ -43,6 +46,8 @@ const THINGS = [
   ending.close,
   workout.giveTime,
   workout.leaveEarly,
+  moveLease,
+  useStock,
 ];
 const ENFORCEMENT = [
   ending.appraiseLot,
@@ -58,9 +63,13 @@ const ENFORCEMENT = [
   money.payRent,
   money.surplus,
   money.claimIncome,
+  workout.leaveEarly,
+  moveLease,
+  moveLease,
+  useStock,
 ];
 /** The usual actions of a purchase whose senior classes are repaid. */
-const SALE = [ending.appraiseLot, ending.putUp, ending.putUp, ending.buy, ending.release, workout.giveTime];
+const SALE = [ending.appraiseLot, ending.putUp, ending.putUp, ending.buy, ending.release, workout.giveTime, moveLease];
 /** The actions that may happen after the facility is closed. */
 const AFTER = [
   money.surplus,
@@ -87,10 +96,12 @@ export async function playHistory(player: FacilityPlayer, monthCount: number): P
     const dueAt = nextAt(both);
     if (random.chance(0.4) && player.nowAt + DAY < dueAt) await between(player, random.pick(all), dueAt);
     if (ending.isRedeemable(both, player.nowAt) && player.side.chance(0.2)) await ending.quoteCall(player, both);
-    if (all.length === 1 && ending.isRedeemable(both, player.nowAt) && random.chance(0.04)) {
+    const isRefinanced = random.chance(both.facility.state === "Enforcement" ? 0.4 : 0.05);
+    if (all.length === 1 && ending.isRedeemable(both, player.nowAt) && isRefinanced) {
       const next = await ending.refinance(player, both);
       if (next !== undefined) all.push(next);
     } else await paymentDates(player, both, dueAt);
+    await playEpisodes(player, both);
   }
   if (first.facility.state === "Closed") {
     things(player, first);
@@ -98,6 +109,24 @@ export async function playHistory(player: FacilityPlayer, monthCount: number): P
     await player.step();
   }
   return player.events;
+}
+
+/** Plays what takes several steps, or is too rare among the random actions. */
+async function playEpisodes(player: FacilityPlayer, both: Both): Promise<void> {
+  const { random } = player;
+  const { facility } = both;
+  if (facility.state === "CashTrap" && random.chance(0.1)) await showing.breachForGood(player, both);
+  if (random.chance(rateCause(player, both))) await callAsAgent(player, both);
+  if (model.isBeforeEnforcement(facility) && random.chance(player.agent === "absent" ? 0.5 : 0.2))
+    await showing.defaultForGood(player, both);
+  const isEnforced = facility.state === "Enforcement";
+  if (ending.isRedeemable(both, player.nowAt) && random.chance(isEnforced ? 0.2 : 0.02)) {
+    workout.payOff(player, both);
+    await player.step();
+  }
+  if (isEnforced && facility.lots.size > 0 && random.chance(0.3)) await ending.sellSlowly(player, both);
+  if (model.isRunning(facility) && facility.lots.size === 0 && random.chance(0.5))
+    await ending.waitToClose(player, both);
 }
 
 function nextAt({ facility }: Both): bigint {
@@ -118,7 +147,7 @@ async function paymentDates(player: FacilityPlayer, both: Both, dueAt: bigint): 
   player.nowAt = max(dueAt, player.nowAt);
   if (kind > 0.9) player.nowAt += random.big(20, 100) * DAY;
   else if (kind > 0.6) player.nowAt += random.big(1, 20 * 86_400);
-  if (player.side.chance(0.02)) await blocklist(player, both);
+  if (player.side.chance(0.04) && model.isRunning(both.facility)) await blocklist(player, both);
   if (player.side.chance(0.03)) letEvidenceLapse(player, both);
   if (random.chance(0.4)) things(player, both);
   if (model.isRunning(both.facility)) money.payRent(player, both);
@@ -136,9 +165,9 @@ async function paymentDates(player: FacilityPlayer, both: Both, dueAt: bigint): 
     model.isRunning(both.facility)
   )
     showing.declare(player, both);
+  if (both.facility.state === "EarlyAmortisation" && random.chance(0.4)) showing.showLtv(player, both);
   await player.step();
   await watchCover(player, both);
-  if (both.facility.breaches.coverage.size > 0 && random.chance(0.2)) await workout.releaseLost(player, both);
 }
 
 async function watchCover(player: FacilityPlayer, both: Both): Promise<void> {

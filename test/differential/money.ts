@@ -1,6 +1,6 @@
 import { bookMoney } from "../../server/model/enforcement.ts";
 import * as model from "../../server/model/facility.ts";
-import { distribute } from "../../server/model/payment.ts";
+import { distribute, waitsForFrozen } from "../../server/model/payment.ts";
 import { claim, claimableAssets, transfer } from "../../server/model/shares.ts";
 import { PAYEES } from "./deal.ts";
 import { ANYONE, FIRST_HOLDER, HOLDERS, type Both, type FacilityPlayer } from "./facilityPlayer.ts";
@@ -53,7 +53,7 @@ function book(player: FacilityPlayer, both: Both, receipts: readonly model.Recei
   if (facility.state === "Closed" && receipts.length > 0) player.count("money after the close");
 }
 
-function monthlyService({ classes }: model.Facility): bigint {
+export function monthlyService({ classes }: model.Facility): bigint {
   return classes.reduce((sum, { terms, outstandingAssets, schedule }) => {
     if (terms.kind === "Residual" || outstandingAssets === 0n) return sum;
     return sum + (outstandingAssets * terms.couponBps) / 120_000n + schedule.startAssets / BigInt(terms.termMonthCount);
@@ -85,18 +85,20 @@ export function salePrice(player: FacilityPlayer, both: Both): void {
   player.count("price of a lot");
 }
 
-/** Runs the next payment date. The contract must refuse it before it is due. */
+/** Runs the next payment date. The contract must refuse it before it is due, and while it waits for frozen money. */
 export function payOut(player: FacilityPlayer, both: Both): boolean {
   const { facility } = both;
-  const isDue = model.isPaymentDue(facility, player.nowAt);
+  const isHeld = waitsForFrozen(model.paymentAt(facility, facility.nextIndex), player.nowAt, player.around(both));
+  const isDue = model.isPaymentDue(facility, player.nowAt) && !isHeld;
   player.act(ANYONE, both, "distribute", [], !isDue);
   if (!isDue) return false;
   const before = facility.state;
-  takeWaiting(player, both);
+  if (player.frozen === undefined) takeWaiting(player, both);
+  else player.note("date without frozen rent");
   if (model.isEmpty(facility)) player.count("date of an empty facility");
   if (facility.nextIndex < (facility.terms.datesAt?.length ?? 0)) player.count("date of a table");
   const { deficiencyAssets, coverLowAt } = facility;
-  const date = distribute(facility, player.nowAt);
+  const date = distribute(facility, player.nowAt, undefined, player.around(both));
   if (deficiencyAssets > 0n && facility.deficiencyAssets === 0n && !model.areSeniorsWhole(facility))
     player.count("deficiency refilled");
   const { steps, paidAssets } = date;

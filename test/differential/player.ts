@@ -22,9 +22,9 @@ export class Player {
     this.random = random;
   }
 
-  /** Queues a call that the contract must accept, or must refuse if the model did. */
-  queue(actorIndex: number, contract: Contract, verb: string, args: unknown[], isRefused = false): void {
-    const data = contract.interface.encodeFunctionData(verb, args);
+  /** Queues a call that the contract must accept, or must refuse if the model did. `suffix` follows its arguments. */
+  queue(actorIndex: number, contract: Contract, verb: string, args: unknown[], isRefused = false, suffix = ""): void {
+    const data = contract.interface.encodeFunctionData(verb, args) + suffix;
     const text = `${actorIndex}: ${verb}(${args.map(String).join(", ")})${isRefused ? " refused" : ""}`;
     this.acts.push({ actorIndex, target: String(contract.target), data, isRefused, text });
   }

@@ -1,10 +1,23 @@
-import { ZeroAddress } from "ethers";
-import { drawLimit } from "../../server/model/collateral.ts";
+import { MaxUint256, ZeroAddress } from "ethers";
+import { roleCalls } from "../../server/deploy/governance.ts";
+import { drawLimit, type OfferedLot } from "../../server/model/collateral.ts";
 import * as model from "../../server/model/facility.ts";
 import type { FacilityTerms } from "../../server/model/types.ts";
 import { min } from "../../server/protocol/bigints.ts";
 import { PAYEES, SHARE_ASSETS } from "./deal.ts";
-import { ANYONE, FIRST_HOLDER, HOLDERS, LOTS, SPONSOR, type Both, type FacilityPlayer } from "./facilityPlayer.ts";
+import {
+  ADMIN,
+  AGENT,
+  ANYONE,
+  FIRST_HOLDER,
+  HOLDERS,
+  LOTS,
+  OPERATOR,
+  SPONSOR,
+  type Both,
+  type FacilityPlayer,
+} from "./facilityPlayer.ts";
+import { openLease } from "./lettings.ts";
 import { max } from "./player.ts";
 import { debtTermsOf, moveRates, withRandomDebtTerms } from "./rates.ts";
 import { settingsOf } from "./settings.ts";
@@ -14,32 +27,25 @@ import { watched, watchedLots, type Watched } from "./watched.ts";
 
 const DAY = 86_400n;
 /** The holder that borrows in a loan. It subscribes last, and so takes what is left. */
-const BORROWER = HOLDERS.length - 1;
+const BORROWER = OPERATOR - FIRST_HOLDER;
 
-/** Creates a facility and watches it; costs no time in the history. */
+/** Creates a facility that lists the leases of its listed lots, and watches it; costs no time in the history. */
 export async function create(player: FacilityPlayer, deal: FacilityTerms, raiseUntilAt: bigint): Promise<Both> {
   const { world } = player;
   const terms = player.rateSources === undefined ? deal : withRandomDebtTerms(player.random, deal);
-  const hasDebtTerms = terms.cutOffDayCount !== undefined || terms.reserveBps !== undefined;
   const { actors } = player.stage;
   const payeeOf = (payee: string) => actors[player.payeeActor(PAYEES.findIndex((name) => name === payee))]!;
   const settings = settingsOf(terms, { ...world.settings, sponsor: actors[SPONSOR]! }, raiseUntilAt, payeeOf);
   await world.networkHelpers.time.setNextBlockTimestamp(player.nowAt);
   const { datesAt = [], listedLotIds = [], ownership } = terms;
   const letting = { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
-  const listings = listedLotIds.map((lotId) => ({ lotId, leaseId: 0 }));
+  const listings = listedLotIds.map((lotId) => ({ lotId, leaseId: player.leases.get(lotId)?.leaseId ?? 0 }));
   const given = { letting, listings, datesAt: [...datesAt], bonds: ZeroAddress };
-  const hasTerms =
-    hasDebtTerms || ownership !== undefined || terms.paysSurplus === true || datesAt.length + listings.length > 0;
-  const borrower = ownership === "loan" ? actors[FIRST_HOLDER + BORROWER]! : ZeroAddress;
-  if (!hasTerms) await world.facilities.create(settings);
-  else if (ownership !== undefined)
-    await world.facilities.createWithOwnership(settings, given, debtTermsOf(terms), ownership === "purchase", borrower);
-  else if (hasDebtTerms) await world.facilities.createWithDebtTerms(settings, given, debtTermsOf(terms));
-  else await world.facilities.createWithTerms(settings, given);
+  const borrower = ownership === "loan" ? actors[OPERATOR]! : ZeroAddress;
+  await world.facilities.createWithOwnership(settings, given, debtTermsOf(terms), ownership === "purchase", borrower);
   const [created] = await world.facilities.queryFilter(world.facilities.filters.FacilityCreated(), "latest");
   const { facility: address, classTokens } = created!.args;
-  const facility = { ...model.openFacility({ ...terms, paysSurplus: hasTerms }), rates: player.rates };
+  const facility = { ...model.openFacility(terms), rates: player.rates };
   const { random } = player;
   const doomIndex = random.chance(0.35) ? random.whole(0, 24) : Infinity;
   const tokens = [...classTokens];
@@ -56,11 +62,16 @@ export async function create(player: FacilityPlayer, deal: FacilityTerms, raiseU
     tokens,
     newDates: [],
     waiting: [],
+    lostLotIds: [],
+    listedLeaseIds: new Set(listings.map(({ leaseId }) => leaseId)),
+    stock: [],
     mood: random.whole(0, 3),
     doomIndex,
   };
   await player.stage.watch(watched(viewOf(player, both)));
   player.nowAt += 2n;
+  player.queue(ADMIN, world.manager, "multicall", [roleCalls("facility", address)]);
+  player.queue(AGENT, world.asset, "approve", [address, MaxUint256]);
   return both;
 }
 
@@ -90,7 +101,10 @@ export async function raise(player: FacilityPlayer, terms: FacilityTerms): Promi
   const { random } = player;
   const fundedAt = terms.firstPaymentAt - random.big(1, 100) * DAY - random.big(0, 3_600);
   moveRates(player);
-  if (player.rateSources !== undefined) await player.step();
+  for (const lotId of terms.listedLotIds ?? [])
+    if (terms.ownership === "purchase" || random.chance(0.5))
+      openLease(player, lotId, player.stage.actors[OPERATOR]!, terms.classes[0]!.targetAssets);
+  await player.step();
   const both = await create(player, terms, fundedAt - random.big(1, 5 * 86_400));
   subscribe(player, both, false);
   await player.step();
@@ -139,6 +153,16 @@ function viewOf(player: FacilityPlayer, both: Both): Watched {
   return { ...both, ...calls, ...player.accounts(), nowAt: () => player.nowAt };
 }
 
+/** A loan refuses a listed lot that its borrower does not operate. */
+function drawForOther(player: FacilityPlayer, both: Both, lot: OfferedLot): void {
+  const { stage, world } = player;
+  if (drawLimit(both.facility, { ...lot, hasOtherOperator: true }, player.around(both)) > 0n) return;
+  player.queue(ANYONE, world.pledges, "setOperator", [stage.actors[ANYONE]]);
+  player.act(SPONSOR, both, "draw", [lot.lotId, 1n], true);
+  player.queue(ANYONE, world.pledges, "setOperator", [stage.actors[OPERATOR]]);
+  player.count("lot of another operator refused");
+}
+
 /** Draws most of the escrow on one to three lots, as far as the rules allow. One unit more must be refused. */
 function draw(player: FacilityPlayer, both: Both): void {
   const { random, world } = player;
@@ -154,8 +178,9 @@ function draw(player: FacilityPlayer, both: Both): void {
     const edge = (costAssets * 9n) / 10n + random.big(-1, 1);
     if (random.chance(0.5)) player.setBookValue(lotId, random.chance(0.6) ? edge : edge / 2n);
     const bookAssets = player.bookValues.get(lotId) ?? costAssets;
-    const limit = drawLimit(facility, { lotId, costAssets, bookAssets }, player);
+    const limit = drawLimit(facility, { lotId, costAssets, bookAssets }, player.around(both));
     player.act(SPONSOR, both, "draw", [lotId, limit + 1n], true);
+    if (limit > 0n && random.chance(0.3)) drawForOther(player, both, { lotId, costAssets, bookAssets });
     if (limit === 0n) player.count("lot that cannot be drawn on");
     if (limit === bookAssets && limit < costAssets) player.count("draw limited by the book value");
     // A unit stays for each other listed lot.

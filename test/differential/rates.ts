@@ -4,8 +4,7 @@ import { periodOf, publishRate, type Facility } from "../../server/model/facilit
 import { reserveDue } from "../../server/model/steps.ts";
 import type { ClassTerms, FacilityTerms } from "../../server/model/types.ts";
 import { RAY } from "../../server/protocol/units.ts";
-import type { World } from "../contracts/facilityWorld.ts";
-import { ADMIN, type FacilityPlayer } from "./facilityPlayer.ts";
+import { ADMIN, type FacilityPlayer, type World } from "./facilityPlayer.ts";
 import type { Random } from "./random.ts";
 
 // What a history with debt terms adds: all four day counts, floating coupons, a shrinking reserve, a cut-off for

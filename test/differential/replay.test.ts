@@ -10,8 +10,7 @@ import { principalAssets } from "../../server/model/facility.ts";
 import { MAX_STANDSTILL_SEC } from "../../server/model/standstill.ts";
 import { isAccelerated } from "../../server/model/steps.ts";
 import { booksFrom as booksOfRows } from "../../server/readmodel/facility/books.ts";
-import { createWorld } from "../contracts/facilityWorld.ts";
-import { FacilityPlayer, openStage } from "./facilityPlayer.ts";
+import { FacilityPlayer, openStage, openWorld } from "./facilityPlayer.ts";
 import { playHistory } from "./history.ts";
 import { Random } from "./random.ts";
 import { openRateSources } from "./rates.ts";
@@ -27,7 +26,7 @@ const WORKOUT_EVENTS = ["CoverLow", "StandstillSet", "PaidOff", "LossSettled", "
 describe("Differential: replay", () => {
   /** Replays histories until each of the wanted kinds of event was seen. */
   async function replayHistories(wanted: readonly (keyof typeof UNSEEN)[], hasDebtTerms: boolean) {
-    const world = await createWorld();
+    const world = await openWorld();
     const { facility, ethers } = world;
     const stage = await openStage(world);
     const rateSources = hasDebtTerms ? await openRateSources(world) : undefined;

@@ -56,7 +56,10 @@ export async function runHistories(
   const lines = Object.entries(events).sort(([one], [other]) => (one < other ? -1 : 1));
   process.stdout.write(`${seeds.length} seeds, from ${seeds[0]} to ${seeds.at(-1)}\n`);
   for (const [event, count] of lines) process.stdout.write(`${String(count).padStart(8)} ${event}\n`);
-  const missing = expected.filter((event) => events[event] === undefined);
+  // Only the chosen seeds must show a feat under each of its agents.
+  const nameOf = (event: string) => (seeds === chosen ? event : event.replace(/ \(\w+ agent\)$/, ""));
+  const seen = new Set(Object.keys(events).map(nameOf));
+  const missing = [...new Set(expected.map(nameOf))].filter((event) => !seen.has(event));
   const mustShowAll = seeds === chosen || seeds.length >= COUNT_OF_ALL;
   if (mustShowAll && missing.length > 0) throw new Error(`never happened: ${missing.join(", ")}`);
 }

@@ -15,13 +15,42 @@ export function showLtv(player: FacilityPlayer, both: Both): void {
   const { random, nowAt } = player;
   const { facility } = both;
   const valueAssets = appraise(player, both);
-  if (facility.breaches.ltvAt === 0n || random.chance(0.2))
-    player.attempt(both, "declareLtv", [], triggers.declareLtv(facility, nowAt, valueAssets));
-  else player.attempt(both, "cureLtv", [], triggers.cureLtv(facility, nowAt, valueAssets));
+  const isShown = facility.breaches.ltvAt === 0n || random.chance(0.2);
+  const isDone = (isShown ? triggers.declareLtv : triggers.cureLtv)(facility, nowAt, valueAssets);
+  player.attempt(both, isShown ? "declareLtv" : "cureLtv", [], isDone);
+  if (isDone && facility.state === "EarlyAmortisation")
+    player.note(isShown ? "LTV shown in early amortisation" : "LTV cured in early amortisation");
+}
+
+/** A breach of the LTV outlasts its cure period. Random actions seldom come in that order. */
+export async function breachForGood(player: FacilityPlayer, both: Both): Promise<void> {
+  const { facility } = both;
+  setValue(player, both, 0n, 0n);
+  player.attempt(both, "declareLtv", [], triggers.declareLtv(facility, player.nowAt, 0n));
+  await player.step();
+  player.nowAt = max(player.nowAt, facility.breaches.ltvAt + facility.terms.covenants.covenantCureSec);
+  setValue(player, both, 0n, 0n);
+  const isBroken = triggers.isOverLtv(facility, player.nowAt, 0n);
+  const isDone = triggers.declareAmortisation(facility, player.nowAt, "Ltv", "0", isBroken);
+  player.attempt(both, "declareAmortisation", [placeOf("Ltv"), 0], isDone);
+  await player.step();
+}
+
+/** Missed interest outlasts its cure period. Its default is tried in the seconds around that period's end. */
+export async function defaultForGood(player: FacilityPlayer, both: Both): Promise<void> {
+  const { facility } = both;
+  const classIndex = mostSenior(both);
+  const { missedAt } = facility.classes[classIndex]!;
+  if (missedAt === 0n) return;
+  player.nowAt = max(player.nowAt, missedAt + facility.terms.covenants.interestCureSec - 1n);
+  for (let second = 0; second < 3 && facility.state !== "Enforcement"; ++second) {
+    declareInterestDefault(player, both, classIndex);
+    await player.step();
+  }
 }
 
 /** Sets a value around the edge of the LTV covenant. */
-function appraise(player: FacilityPlayer, both: Both): bigint {
+export function appraise(player: FacilityPlayer, both: Both): bigint {
   const { random, nowAt } = player;
   const owed = model.seniorOwedAssets(both.facility, nowAt);
   const { maxLtvBps } = both.facility.terms.covenants;
@@ -123,12 +152,7 @@ export function declare(player: FacilityPlayer, both: Both): void {
     );
     player.attempt(both, "declareAmortisation", [placeOf(trigger), subjectId], isDone);
   } else if (kind < 0.55) {
-    const around = stall(player, both);
-    const isDone = triggers.declareInterestDefault(facility, nowAt, classIndex, around);
-    const without = { ...model.cloneFacility(facility), standstillUntilAt: 0n };
-    if (triggers.declareInterestDefault(without, nowAt, classIndex, around))
-      player.count("default held by a standstill");
-    player.attempt(both, "declareInterestDefault", [classIndex], isDone);
+    declareInterestDefault(player, both, classIndex);
   } else {
     const isDone = triggers.declareMaturityDefault(facility, nowAt, classIndex, stall(player, both));
     player.attempt(both, "declareMaturityDefault", [classIndex], isDone);
@@ -136,6 +160,15 @@ export function declare(player: FacilityPlayer, both: Both): void {
     if (isDone && terms.kind === "Residual") player.count("default on idle lots");
     else if (isDone && facility.nextIndex < terms.termMonthCount) player.count("default on instalments");
   }
+}
+
+function declareInterestDefault(player: FacilityPlayer, both: Both, classIndex: number): void {
+  const [{ facility }, { nowAt }] = [both, player];
+  const around = stall(player, both);
+  const isDone = triggers.declareInterestDefault(facility, nowAt, classIndex, around);
+  const without = { ...model.cloneFacility(facility), standstillUntilAt: 0n };
+  if (triggers.declareInterestDefault(without, nowAt, classIndex, around)) player.count("default held by a standstill");
+  player.attempt(both, "declareInterestDefault", [classIndex], isDone);
 }
 
 /** The most senior class that is owed anything. Only it can be in default. */

@@ -75,7 +75,7 @@ export function watchedLots(
     valueOf("net debt", address, calls, "netDebtAssets", [], () => netDebt(facility, nowAt(), around())),
     ...LOTS.flatMap((lotId) => [
       valueOf(`lot ${lotId} release price`, address, calls, "releaseAssets", [lotId, asset], () =>
-        leastPurchase(facility, nowAt(), lotId, around()),
+        leastPurchase(facility, lotId, around()),
       ),
       valueOf(
         `lot ${lotId} forced price`,

@@ -1,4 +1,3 @@
-import { expect } from "chai";
 import { MaxUint256 } from "ethers";
 import * as model from "../../server/model/facility.ts";
 import { transfer } from "../../server/model/shares.ts";
@@ -7,17 +6,17 @@ import * as workout from "../../server/model/workout.ts";
 import { appraiseRedemption, isTablePrice } from "./ending.ts";
 import {
   ADMIN,
+  AGENT,
   FIRST_HOLDER,
   HOLDERS,
   isWithSponsor,
-  LOTS,
   SPONSOR,
   type Both,
   type FacilityPlayer,
 } from "./facilityPlayer.ts";
 import { hasLapsedLot } from "./outside.ts";
 
-// The four functions for a deal in trouble.
+// A standstill and the two ways out of a deal in trouble. The agent's delayed calls are in agent.ts.
 
 const DAY = 86_400;
 
@@ -29,7 +28,7 @@ export function giveTime(player: FacilityPlayer, both: Both): void {
   const durationSec = random.chance(0.6) ? random.big(1, 70 * DAY) : random.pick([0n, leftSec, leftSec + 1n]);
   const isShorter = nowAt + durationSec < facility.standstillUntilAt;
   const isDone = standstill(facility, nowAt, durationSec);
-  player.attempt(both, "standstill", [durationSec], isDone, ADMIN);
+  player.attempt(both, "standstill", [durationSec], isDone, AGENT);
   if (!isDone) return;
   if (isShorter) player.count("standstill cut short");
   const isFalling = ({ startedAt }: model.LotBook) => nowAt < startedAt + facility.terms.auction.durationSec;
@@ -44,7 +43,7 @@ export function leaveEarly(player: FacilityPlayer, both: Both): void {
   else if (kind < 0.45) unwind(player, both);
 }
 
-function payOff(player: FacilityPlayer, both: Both): void {
+export function payOff(player: FacilityPlayer, both: Both): void {
   const { facility } = both;
   const residual = model.residualOf(facility);
   if (player.random.chance(0.5)) tender(player, both, facility.classes.length - 1);
@@ -55,6 +54,7 @@ function payOff(player: FacilityPlayer, both: Both): void {
   const [isByTable, isLapsed] = [isTablePrice(both, price), hasLapsedLot(player, both)];
   const isDone = workout.payOff(facility, player.nowAt, price);
   if (isDone && isByTable) player.count("payOff at the table's price");
+  if (isDone && facility.state === "Enforcement") player.note("payoff in enforcement");
   if (isDone && isLapsed) player.count("payOff with lapsed evidence");
   player.attempt(both, "payOff", [price], isDone, SPONSOR);
   if (isDone && facility.terms.ownership === "loan" && isWithSponsor(residual)) player.count("payOff at the claims");
@@ -65,6 +65,7 @@ function unwind(player: FacilityPlayer, both: Both): void {
   for (const classIndex of facility.classes.keys()) tender(player, both, classIndex);
   const isDone = workout.unwind(facility, player.nowAt, facility.classes.every(isWithSponsor));
   player.attempt(both, "unwind", [], isDone, ADMIN);
+  if (isDone) both.lostLotIds = [];
 }
 
 /** The holders of a class send the sponsor their shares. Now and then one keeps a unit. */
@@ -76,21 +77,4 @@ function tender(player: FacilityPlayer, both: Both, classIndex: number): void {
     player.ask(FIRST_HOLDER + index, both, classIndex, "transfer", [player.stage.actors[SPONSOR], amount]);
     transfer(shares, holder, "sponsor", amount);
   }
-}
-
-/** The operator pays for a lot, mostly one whose coverage breach is open. */
-export async function releaseLost(player: FacilityPlayer, both: Both): Promise<void> {
-  const { random, world } = player;
-  const lotId = random.pick(random.chance(0.8) ? [...both.facility.breaches.coverage.keys()] : LOTS);
-  await player.operate((operator) => world.asset.connect(operator).approve(both.address, MaxUint256));
-  const price = workout.releaseLost(both.facility, player.nowAt, lotId, player.around(both));
-  await player.operate(async (operator) => {
-    const facility = await world.ethers.getContractAt("Facility", both.address, operator);
-    const sent = facility.releaseLost(lotId, price ?? MaxUint256);
-    if (price === undefined) await expect(sent).to.revert(world.ethers);
-    else await sent;
-  });
-  if (price !== undefined) both.lostLotId = lotId;
-  player.count(price === undefined ? "releaseLost refused" : "releaseLost");
-  await player.step();
 }

@@ -1,7 +1,15 @@
 import { encodeBytes32String } from "ethers";
 
-import { createWorld } from "../contracts/facilityWorld.ts";
-import { ANYONE, FacilityPlayer, openStage, SPONSOR, type Both } from "../differential/facilityPlayer.ts";
+import {
+  ANYONE,
+  FacilityPlayer,
+  openStage,
+  openWorld,
+  OPERATOR,
+  SPONSOR,
+  type Both,
+} from "../differential/facilityPlayer.ts";
+import { openLease } from "../differential/lettings.ts";
 import { collect } from "../differential/money.ts";
 import { create, perform, subscribe } from "../differential/raise.ts";
 import { Random } from "../differential/random.ts";
@@ -32,7 +40,7 @@ export interface CalmDate extends PaymentDate {
  * after them.
  */
 export async function openCalmChain(): Promise<(deal: Deal) => Promise<{ dates: CalmDate[]; owedAssets: bigint }>> {
-  const world = await createWorld();
+  const world = await openWorld();
   const stage = await openStage(world);
   const player = new FacilityPlayer(stage, new Random(1), world);
   await stage.keep();
@@ -68,6 +76,8 @@ async function publishIndices(player: FacilityPlayer, { classes }: Deal): Promis
 async function start(player: FacilityPlayer, deal: Deal): Promise<Both> {
   const { fundedAt } = calendarOf(deal);
   const terms = { ...facilityTermsOf(deal, PAYEES), listedLotIds: [LOT_ID] };
+  openLease(player, LOT_ID, player.stage.actors[OPERATOR]!, 0n);
+  await player.step();
   const both = await create(player, terms, BigInt(fundedAt - HOUR_SEC));
   subscribe(player, both, true);
   await player.step();

@@ -11,11 +11,19 @@ import { most } from "../worth.ts";
 
 /** Starts a lot's auction, or starts it again. */
 export async function putUp(game: Game, deal: number, lotId: number): Promise<void> {
-  await game.compare(async () => {
-    await game.stage.deals[deal]!.facility.startAuction(lotId);
+  const auctions = game.books.auctions[deal]!;
+  await watchOffer(game, deal, lotId, () =>
+    auctions.watchStart(BigInt(lotId), false, () => auctions.facility.startAuction(lotId)),
+  );
+}
+
+/** Runs `start`, which returns whether it has put a lot up. The honest buyer then inspects the lot. */
+export function watchOffer(game: Game, deal: number, lotId: number, start: () => Promise<boolean>): Promise<boolean> {
+  return game.compare(async () => {
+    if (!(await start())) return false;
     game.books.record.offered.set(lotId, deal);
     game.books.record.inspected.set(lotId, game.books.hardware.presentAssets(lotId));
-    game.books.record.offeredRents.set(lotId, game.books.listedRentAssets(lotId));
+    return true;
   });
 }
 
@@ -30,19 +38,20 @@ export async function buyLot(game: Game, deal: number, lotId: number, who: Perso
   await game.read();
   const isForced = game.books.isForced(deal);
   const rentAssets = game.books.listedRentAssets(lotId);
-  const check = watchSale(game, lotId, isKept);
+  const check = await watchSale(game, deal, lotId, isKept);
   await game.compare(async () => {
     // The price is checked below. The income of unsettled days goes to the lot's buyer.
     holdersMayLose(game, hardware.presentAssets(lotId) - priceAssets);
     holdersMayLose(game, ledger.earnedAssets(lotId));
-    await bring(game, "capitalAssets", () => (isKept ? facility.buyLet : facility.buy)(lotId, priceAssets));
+    const seen = await facility.offerHash(lotId);
+    await bring(game, "capitalAssets", () => facility.buySeen(lotId, priceAssets, isKept, seen));
     record.offered.delete(lotId);
     if (!game.stage.deals[deal]!.isPurchase) record.facilities[deal]!.soldAssets += most(priceAssets - rentAssets, 0n);
     record.sold.add(game.books.lettingOf(lotId)?.leaseId ?? 0n);
   });
   const worth = money(hardware.presentAssets(lotId));
   hold(
-    priceAssets >= leastLotPrice(game, lotId, isForced),
+    priceAssets >= leastLotPrice(game, deal, lotId, isForced),
     `a lot that is worth ${worth} went for ${money(priceAssets)}, and nobody could have bid more`,
   );
   await check();
@@ -55,7 +64,10 @@ export async function bidForLots(game: Game): Promise<boolean> {
     const { facility } = game.stage.deals[deal]!;
     if (!(await facility.isPledged(lotId))) record.offered.delete(lotId);
     const priceAssets = await facility.auctionPriceAssets(lotId).catch(refused);
-    if (priceAssets === undefined) continue;
+    if (priceAssets === undefined) {
+      record.offered.delete(lotId);
+      continue;
+    }
     const worthAssets = hardware.presentAssets(lotId);
     if (priceAssets * 100n > worthAssets * LOT_BID_PERCENT) record.inspected.set(lotId, worthAssets);
     else await buyLot(game, deal, lotId, "buyer").catch(refused);

@@ -1,5 +1,4 @@
 import { MaxUint256 } from "ethers";
-import { has } from "../chain/contracts.ts";
 import type { Game } from "../game.ts";
 import { isDebtorSafe } from "../promises.ts";
 import { reasonOf, refused } from "../refusal.ts";
@@ -30,12 +29,10 @@ export async function loansOf({ stage }: Game): Promise<Loan[]> {
 export function liquidation(game: Game, { market, borrower }: Loan, to: Person, shares: bigint, debtShares = 0n) {
   const by = game.stage.markets.connect(game.person(to));
   const args = [game.stage.places[market]!.params, game.person(borrower), shares, debtShares] as const;
-  return has(by, "bid")
-    ? {
-        ask: () => by.bid.staticCall(...args, MaxUint256, MaxUint256),
-        send: () => by.bid(...args, MaxUint256, MaxUint256),
-      }
-    : { ask: () => by.liquidate.staticCall(...args, "0x"), send: () => by.liquidate(...args, "0x") };
+  return {
+    ask: () => by.bid.staticCall(...args, MaxUint256, MaxUint256),
+    send: () => by.bid(...args, MaxUint256, MaxUint256),
+  };
 }
 
 /** Sells up to `shares` of a loan's collateral. Returns false if `to` is the honest buyer and finds them too dear. */

@@ -27,9 +27,7 @@ async function pledgeAndDraw({ stage }: Game, deal: number, lotId: number, asset
 
 /** Returns a check that the escrow's use leaves no senior class short that had a usable value of par before. */
 async function watchEscrow({ stage }: Game, deal: number): Promise<() => Promise<void>> {
-  const { facility, tokens, listed } = stage.deals[deal]!;
-  // Without terms the sponsor is trusted with the draws.
-  if (listed.length === 0) return () => Promise.resolve();
+  const { facility, tokens } = stage.deals[deal]!;
   const seniors = async () => {
     await appraise(stage).catch(refused);
     const found = [];
@@ -81,8 +79,7 @@ export async function fundAsPlanned(game: Game): Promise<void> {
     await facility.connect(game.person("operator")).startPerforming();
   }
   await appraise(game.stage);
-  const { deals, markets, places } = game.stage;
+  const { markets, places } = game.stage;
   const debtor = game.person("debtor");
-  if (deals[0]!.listed.length > 0)
-    await markets.connect(debtor).borrow(places[0]!.params, DEBTORS_LOAN, 0, debtor, debtor);
+  await markets.connect(debtor).borrow(places[0]!.params, DEBTORS_LOAN, 0, debtor, debtor);
 }

@@ -9,7 +9,7 @@ const FLAG_SEC = DAY + HOUR;
 
 /**
  * Lets time pass. The rules trust that one bidder exists, so the honest buyer looks at collateral on offer every hour,
- * and at lots on offer every day.
+ * and at lots on offer every day. An agent that waits for its calls also looks every day.
  * @param isKept whether the keeper is there to take the steps of loans
  */
 export async function elapse(game: Game, seconds: number, isKept = false): Promise<void> {
@@ -20,7 +20,8 @@ export async function elapse(game: Game, seconds: number, isKept = false): Promi
     const isFlagged = clock.now() < game.books.record.steppedAt + FLAG_SEC;
     offered = isFlagged ? (await liquidate(game, isKept, offered)).offered : [];
     const isLoanOffered = offered.length > 0;
-    const isLotOffered = await bidForLots(game);
-    await clock.pass(Math.min(untilAt - clock.now(), isLoanOffered ? HOUR : Infinity, isLotOffered ? DAY : Infinity));
+    for (const agent of game.agents) await agent.keep();
+    const isDaily = (await bidForLots(game)) || game.agents.some(({ isWaiting }) => isWaiting);
+    await clock.pass(Math.min(untilAt - clock.now(), isLoanOffered ? HOUR : Infinity, isDaily ? DAY : Infinity));
   }
 }

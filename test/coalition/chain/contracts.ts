@@ -33,6 +33,7 @@ const STEADY = new Set([
   "breachedAt",
   "outstandingAssets",
   "missedAt",
+  "listedLeaseOf",
 ]);
 /** Functions that are mostly refused, so that it pays to ask first. None depends on whether its caller has code. */
 const OFTEN_REFUSED = new Set([
@@ -46,7 +47,6 @@ const OFTEN_REFUSED = new Set([
   "completePurchase",
   "close",
   "payOff",
-  "releaseLost",
   "declareLtv",
   "cureLtv",
   "declareAmortisation",
@@ -59,9 +59,6 @@ const PANIC = "0x4e487b71";
 
 /** The address of a contract that a test deployed. */
 export const placeOf = ({ target }: BaseContract): string => target as string;
-
-/** Whether a contract has a function. The game also plays on older contracts, which lack some. */
-export const has = (contract: BaseContract, name: string): boolean => contract.interface.hasFunction(name);
 
 /** Replaces contracts and signers by their addresses, at any depth. */
 function plain(value: unknown): unknown {

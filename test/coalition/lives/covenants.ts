@@ -9,7 +9,7 @@ import { watchCover } from "./parked.ts";
 
 /**
  * Runs `act`, and returns whether it was accepted. While the senior classes are owed anything and all rent has come
- * within its cure period, a deal is never enforced, and amortises early only for a covenant that stayed broken.
+ * within its cure period, no stranger enforces a deal, and it amortises early only for a covenant that stayed broken.
  */
 export async function watchState(life: Life, act: () => Promise<unknown>): Promise<boolean> {
   const before = await life.facility.state();
@@ -63,9 +63,23 @@ export async function appraise({ stage, facility, pledged }: Life): Promise<void
   await stage.valuation.appraise(facility, lotIds);
 }
 
-export async function keepCovenants(life: Life): Promise<void> {
+/** Appraises, and shows a breach of the LTV or its cure. Returns whether the facility accepted that. */
+export async function testLtv(life: Life): Promise<boolean> {
   const { facility } = life;
-  if ((await facility.state()) >= EARLY_AMORTISATION) return;
+  const isOpen = (await facility.breachedAt(LTV, 0)) > 0n;
+  await appraise(life);
+  if (!(await accepted(isOpen ? facility.cureLtv() : facility.declareLtv()))) return false;
+  if ((await facility.state()) === EARLY_AMORTISATION)
+    life.feats.push(isOpen ? "LTV cured in early amortisation" : "LTV shown in early amortisation");
+  return true;
+}
+
+/** @param isDateRun whether a payment date was just run. In early amortisation the keeper then tests a loan's LTV. */
+export async function keepCovenants(life: Life, isDateRun: boolean): Promise<void> {
+  const { facility } = life;
+  const state = await facility.state();
+  if (state === EARLY_AMORTISATION && isDateRun && !life.auctions.isPurchase) await testLtv(life);
+  if (state >= EARLY_AMORTISATION) return;
   const todayAt = life.stage.today();
   const openedAt = async (trigger: number, subjectId: bigint) =>
     (await facility.breachCount()) === 0n ? 0 : Number(await facility.breachedAt(trigger, subjectId));
@@ -86,10 +100,10 @@ export async function keepCovenants(life: Life): Promise<void> {
       await lot.meterWeek(todayAt);
       await (lot.isOff(todayAt) ? facility.declareCoverage : facility.cureCoverage)(lotId, todayAt).catch(refused);
     }
+    if (life.nowAt < lot.burntUntilAt && (await openedAt(COVERAGE, lotId)) > 0) await life.agent.settle(lotId, true);
     await amortise(COVERAGE, lotId, () => lot.meterWeek(todayAt - 7 * DAY));
   }
   if ((await openedAt(LTV, 0n)) === 0) return;
-  await appraise(life);
-  await facility.cureLtv().catch(refused);
+  await testLtv(life);
   await amortise(LTV, 0n);
 }

@@ -1,6 +1,7 @@
-import { DAY, UNIT } from "../../contracts/capitalStage.ts";
+import { UNIT } from "../../contracts/capitalStage.ts";
+import { PATIENCE_SEC } from "../agent/waiting.ts";
 import { placeOf } from "../chain/contracts.ts";
-import { refused } from "../refusal.ts";
+import { reasonOf, refused } from "../refusal.ts";
 import { hold, money } from "../violation.ts";
 import { sum } from "../worth.ts";
 import { areSeniorsOwed } from "./covenants.ts";
@@ -9,17 +10,34 @@ import type { Life } from "./life.ts";
 // The operator gets its fee on all rent, whoever closes the facility and when. A closed facility takes no fee, so the
 // game limits the rent that may come after the close.
 
-/** A close waits this long after the last lot has left for invoices that are open. */
-const PATIENCE_SEC = 365 * DAY;
 /** An invoice with the most late fees that a life can add to it, in percent. */
 const LATE_PERCENT = 135n;
 
-/** A stranger closes the facility if it can. */
+/** A stranger closes the facility if it can. Within its year, the close leaves no kept or frozen rent behind. */
 export async function tryClose(life: Life): Promise<void> {
-  const facility = life.facility.connect(life.stage.people.buyer);
-  if ((await facility.close.staticCall().catch(refused)) === undefined) return;
+  const { leases, asset, people } = life.stage;
+  const facility = life.facility.connect(people.buyer);
+  const waitedAt = Math.max(...life.lots.map(({ leftAt }) => leftAt)) + PATIENCE_SEC;
+  const readFrozenAssets = () => leases.collectableAssets(facility, asset);
+  let isKept = false;
+  for (const leaseId of life.keptLeaseIds) isKept ||= (await leases.unsettledUntilAt(leaseId)) > 0n;
+  const isFrozen = life.stops.has("leases") && (await readFrozenAssets()) > 0n;
+  const reason = await facility.close.staticCall().then(
+    () => undefined,
+    (error: unknown) => refused(error) ?? reasonOf(error),
+  );
+  if (reason !== undefined) {
+    const isPaid = (await leases.receivableAssets(facility, asset)) === 0n;
+    if (isKept && isPaid && reason === "Facility_RentOutstanding") life.noteOnce("close waits for kept rent");
+    if (isFrozen && !reason.startsWith("Facility_")) life.noteOnce("close waits for frozen rent");
+    return life.wake(waitedAt);
+  }
   const [lateAssets, equityAssets] = [await excusedRentAssets(life), await life.equityAssets()];
   await facility.close();
+  if (isKept || (await readFrozenAssets()) > 0n) {
+    hold(life.nowAt >= waitedAt, `the close did not wait for ${isKept ? "kept" : "frozen"} rent`);
+    life.feats.push("close after a year's wait");
+  }
   life.closing = { rentAssets: collectedRentAssets(life), lateAssets };
   const dueAssets = await dueFeeAssets(life);
   hold(
@@ -44,14 +62,16 @@ export async function checkFees(life: Life): Promise<bigint> {
 }
 
 /**
- * The rent that a close need not wait for. No debtor may keep a facility open for more than a year, and senior classes
+ * The rent that a close need not wait for. Nothing may keep a facility open for more than a year, and senior classes
  * that are still owed need not wait for the leases of lost lots.
  */
 async function excusedRentAssets(life: Life): Promise<bigint> {
   const { stage, facility, lots, lettings, bills, nowAt } = life;
   const isOverdue = lots.every(({ leftAt }) => nowAt >= leftAt + PATIENCE_SEC);
   let assets = isOverdue ? sum([...bills].filter(({ isRent }) => isRent).map((bill) => bill.assets)) : 0n;
-  for (const { lot, leaseId } of (await areSeniorsOwed(life)) ? lettings : []) {
+  if (isOverdue) assets += await stage.leases.collectableAssets(facility, stage.asset);
+  const isOwed = await areSeniorsOwed(life);
+  for (const { lot, leaseId } of lettings.filter((one) => (life.keptLeaseIds.has(one.leaseId) ? isOverdue : isOwed))) {
     const { payee, settledCount, endCount } = (await stage.leases.lease(leaseId)).status;
     if (payee === placeOf(facility)) assets += lot.rentAssets * (endCount - settledCount);
   }

@@ -1,10 +1,11 @@
 import { dealTemplate } from "../../../server/model/deal/template.ts";
-import { templateWithoutCosts } from "../../earlierDeals.ts";
+import type { Ownership } from "../../../server/protocol/deal.ts";
 
 // The deal files whose lives are played: the template and variants of it. The rent of each carries its operating fee
 // and its schedules.
 
 const TEMPLATE = dealTemplate("2027-02-01");
+const { operatingCosts: _, letting: __, ...WITHOUT_COSTS } = TEMPLATE;
 const [LOT, CLASS] = [TEMPLATE.lots[0]!, TEMPLATE.classes[0]!];
 const SLA = [
   { availabilityBps: 9_900, creditBps: 1_000 },
@@ -18,9 +19,9 @@ export const FILES = {
   template: TEMPLATE,
   callable: { ...TEMPLATE, callableMonth: 6, lots: leased({ ...LOT.lease, deposit: "897,024" }) },
   "service credits": { ...TEMPLATE, termMonths: 24, lots: leased({ rent: "598,000", sla: SLA }) },
-  // This file has no fee, and its auctions have the default floor.
+  // This file has no fee.
   "two level classes": {
-    ...templateWithoutCosts(TEMPLATE.start),
+    ...WITHOUT_COSTS,
     termMonths: 60,
     lots: leased({ rent: "220,000" }),
     classes: [
@@ -30,7 +31,7 @@ export const FILES = {
   },
   // The lease is worth less than the lot's cost, so the lessee's rating and the debt decide the price of a payoff.
   "lean callable": {
-    ...templateWithoutCosts(TEMPLATE.start),
+    ...WITHOUT_COSTS,
     termMonths: 60,
     callableMonth: 24,
     lots: leased({ rent: "220,000" }),
@@ -56,6 +57,12 @@ export const FILES = {
 };
 
 export type FileName = keyof typeof FILES;
+
+/** The files that have one valid form. A purchase has no service credits, and a loan no second operator. */
+export const FIXED_OWNERSHIPS: Partial<Record<FileName, Ownership>> = {
+  "service credits": "loan",
+  "two operators": "purchase",
+};
 
 /** Who operates a lot of a file. The partner pledges its lot for the sponsor's deal. */
 export const operatorOf = (file: FileName, lotIndex: number) =>

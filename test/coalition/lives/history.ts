@@ -4,6 +4,7 @@ import { OWNERSHIPS, type Ownership } from "../../../server/protocol/deal.ts";
 import { DAY, HOUR, UNIT } from "../../contracts/capitalStage.ts";
 import { CLOSED } from "../../contracts/facilityWorld.ts";
 import { Random } from "../../differential/random.ts";
+import { CHARACTERS, type Character } from "../agent/tally.ts";
 import { demand } from "../demand.ts";
 import { attempt, Counts, linesOf, type Break } from "../history.ts";
 import type { Move } from "../move.ts";
@@ -11,15 +12,15 @@ import { refused } from "../refusal.ts";
 import { hold, money, Violation } from "../violation.ts";
 import { least, most, sum } from "../worth.ts";
 import { checkFees } from "./fees.ts";
-import { FILES, type FileName } from "./files.ts";
+import { FILES, FIXED_OWNERSHIPS, type FileName } from "./files.ts";
 import { drawDay, drawLate, KEPT_RISK, lateLots, type LateDraw } from "./lateDraw.ts";
 import { endLending } from "./lending.ts";
 import { Life } from "./life.ts";
+import { appointAgent } from "./mandate.ts";
 import { openMarket } from "./market.ts";
 import { ALL_LIFE_MOVES, LENDING_MOVES, LIFE_MOVES } from "./moves.ts";
 import { checkCapital, PLANTINGS, plantLease, unparkPrice, type Planting } from "./parked.ts";
-import { checkRecourse } from "./recourse.ts";
-import { CALL_RISK, cheaperCallAssets, CREDIT_RISK, stagedAssets } from "./risks.ts";
+import { CALL_RISK, cheaperCallAssets } from "./risks.ts";
 import { keep, keepUntil } from "./routine.ts";
 import { drawAtOnce, raise, renewInputs, type LifeStage, type Party } from "./stage.ts";
 
@@ -28,9 +29,11 @@ import { drawAtOnce, raise, renewInputs, type LifeStage, type Party } from "./st
 export interface Story {
   readonly file: FileName;
   readonly ownership: Ownership;
+  /** By default the agent is absent. */
+  readonly agent?: Character;
   /** Whether the lessee never has a rating. */
   readonly isUnrated?: boolean;
-  /** Whether a callable deal has a table of call prices. */
+  /** Whether a callable deal has the table of call prices that the tools propose. */
   readonly hasTable?: boolean;
   readonly planting?: Planting | undefined;
   /** Whether it is played on `guardedStage`. Only there can it have late draws and the moves of lending. */
@@ -59,7 +62,7 @@ const MONTH_DAYS = 30.5;
 export function storyOf(seed: number, depth: number, isGuarded = false): Story {
   const random = new Random(seed);
   const file = random.pick(Object.keys(FILES) as FileName[]);
-  const ownership = random.pick([...OWNERSHIPS, "purchase"] as const);
+  const ownership = FIXED_OWNERSHIPS[file] ?? random.pick(OWNERSHIPS);
   const culprits = random.pick<Party[]>([["operator"], ["operator"], ["operator", "lessee"], ["lessee"]]);
   const kinds = Object.entries(LIFE_MOVES).filter(
     ([name]) => name === "enforce" || random.chance(["tender", "stop paying"].includes(name) ? 0.25 : 0.55),
@@ -74,16 +77,23 @@ export function storyOf(seed: number, depth: number, isGuarded = false): Story {
       random.whole(fromDay, untilDay),
       ...ALL_LIFE_MOVES[name]!.choices.map((one) => one.pick(random)),
     ]);
-  if (random.chance(ownership === "loan" ? 0.4 : 0.1)) {
+  if (random.chance(ownership === "loan" ? 0.5 : 0.3)) {
     // Only an early and long default leads to enforcement, and few lives would draw one, or park money just after it.
     const day = random.whole(1, 200);
     moves.push(["stop paying", day, "the first lot", 400, 4]);
     for (const name of ["park a price", "park an escrow"]) if (random.chance(0.6)) add(name, day + 65, day + 180);
+    if (random.chance(0.5)) for (const name of ["let again", "invoices fall behind"]) add(name, day + 65, day + 100);
+    for (const name of ["agent keeps a stock", "mean to pay off"]) if (random.chance(0.4)) add(name, day, day + 60);
   } else if (ownership === "purchase" && "callableMonth" in FILES[file] && random.chance(0.6)) {
     // Few would draw a call long after what makes it cheaper, or between the last date and the sale of the lots.
     const name = random.pick(["trap until maturity", "move abroad", "let the rating lapse"]);
     add(name, 1, 260);
     add("pay off", name === "trap until maturity" ? termDays + 7 : Math.floor(termDays / 2), termDays + 12);
+  }
+  if (random.chance(0.25)) {
+    const day = random.whole(1, termDays);
+    add("go dark", day, day);
+    add("report a lost lot", day + 5, day + 9);
   }
   const fill = (count: number, from: typeof kinds) => {
     while (moves.length < count) {
@@ -100,7 +110,14 @@ export function storyOf(seed: number, depth: number, isGuarded = false): Story {
     while (lateDraws.length < 3) lateDraws.push([drawDay.pick(random), lateLots.pick(random)]);
   }
   moves.sort((one, other) => Number(one[1]) - Number(other[1]));
-  const deal = { file, ownership, isUnrated, hasTable: random.chance(0.5), planting };
+  const deal = {
+    file,
+    ownership,
+    agent: CHARACTERS[seed % CHARACTERS.length]!,
+    isUnrated,
+    hasTable: random.chance(0.5),
+    planting,
+  };
   return { ...deal, culprits, ...(isGuarded && { isGuarded, lateDraws }), moves };
 }
 
@@ -134,14 +151,12 @@ export async function playStory(
     const gainedAssets = sum(culprits.map(gainOf)) - savedAssets;
     const losses = [...victims.map((who) => -gainOf(who)), broken.seniorLossAssets - kept.seniorLossAssets];
     const lostAssets = sum(losses.map((assets) => most(assets, 0n)));
-    const creditAssets = culprits.includes("lessee") ? stagedAssets(broken.life, kept.life) : 0n;
     const callAssets = culprits.includes("operator") ? cheaperCallAssets(broken.life, kept.life) : 0n;
     hold(
-      least(gainedAssets - creditAssets - callAssets, lostAssets) <= DUST,
+      least(gainedAssets - callAssets, lostAssets) <= DUST,
       `a breach gained ${culprits.join(" and ")} ${money(gainedAssets)}, and cost others ${money(lostAssets)}`,
     );
-    if (least(gainedAssets - callAssets, lostAssets) > DUST) counts.add("done", CREDIT_RISK);
-    if (least(gainedAssets - creditAssets, lostAssets) > DUST) counts.add("done", CALL_RISK);
+    if (least(gainedAssets, lostAssets) > DUST) counts.add("done", CALL_RISK);
   } catch (error) {
     if (error instanceof Violation) return { message: error.message, moves, isAtEnd: true };
     throw new Error(`${String(error)}\nin\n${linesOf(moves)}`, { cause: error });
@@ -151,7 +166,16 @@ export async function playStory(
 
 /** Plays one life. Returns the moves that were done, and what everybody has in the end. */
 export async function live(stage: LifeStage, story: Story, counts: Counts, faultId: number) {
-  const { file, ownership, isUnrated = false, hasTable = false, planting, lateDraws = [], moves } = story;
+  const {
+    file,
+    ownership,
+    agent = "absent",
+    isUnrated = false,
+    hasTable = false,
+    planting,
+    lateDraws = [],
+    moves,
+  } = story;
   await stage.restore();
   if (faultId > 0) await stage.clock.request("hardhat_setCoinbase", [switchedOn(faultId)]);
   const plant = planting && ((deal: Deal) => plantLease(stage, deal, planting));
@@ -160,6 +184,7 @@ export async function live(stage: LifeStage, story: Story, counts: Counts, fault
   const keptAssets = stage.guarded === undefined ? 0n : await drawLate(stage, raised, lateDraws, counts);
   const funded = { ...raised, drawnAssets: await raised.facility.claimableAssets(stage.people.operator) };
   const life = new Life(stage, funded, stage.guarded && (await openMarket(stage, stage.guarded, funded)));
+  life.agent = appointAgent(life, agent);
   life.happenings.add(`file: ${file}`);
   if (isUnrated) life.happenings.add(UNRATED);
   if (planting !== undefined) life.happenings.add(planting);
@@ -186,7 +211,6 @@ export async function live(stage: LifeStage, story: Story, counts: Counts, fault
   }
   await facility.collect().catch(refused);
   await facility.sync().catch(refused);
-  await checkRecourse(life);
   await endLending(life);
   const seniorLossAssets = await facility.seniorLossAssets();
   if (keptAssets > 0n) {
@@ -194,12 +218,13 @@ export async function live(stage: LifeStage, story: Story, counts: Counts, fault
     hold(life.isRentLost || seniorLossAssets === 0n, `a late draw cost the senior classes ${money(seniorLossAssets)}`);
   }
   for (const name of life.happenings) counts.add("done", name);
+  for (const feat of life.feats) counts.feats.add(agent, feat);
   const feeAssets = await checkFees(life);
   await unparkPrice(life);
   const worth = await worthOf(life);
-  // The fee and the partner's recourse have their own checks. So two lives are compared before operating costs, which
-  // end with a lease, and with both operators as one.
-  worth.operator += worth.partner - feeAssets;
+  // The fee has its own check. So two lives are compared before operating costs, which end with a lease, and with both
+  // operators as one. What the agent has paid for a lost lot came from them, or from their insurer.
+  worth.operator += worth.partner + worth.agent - stage.startAssets - feeAssets;
   worth[life.funded.classes.at(-1)!.holder] += feeAssets;
   return { done, life, worth, seniorLossAssets };
 }

@@ -1,11 +1,84 @@
+import { CHARACTERS, type Character } from "../agent/tally.ts";
 import type { Story } from "./history.ts";
 
-// Lives that once went wrong, each in its shortest form. The planted faults bring their causes back.
+// Lives that show each feat under each agent, and then lives that once went wrong, each in its shortest form. The planted
+// faults bring their causes back.
 
 const CALLED = { file: "callable", ownership: "loan", isGuarded: true, culprits: [] } as const;
 const PAYOFF = ["pay off", 200] as const;
 
+const DEFAULT = ["stop paying", 1, "all lots", 400, 4] as const;
+
+/** A life once under each agent, whose character ends the name. */
+const underEach = (name: string, story: Story, agents: readonly Character[] = CHARACTERS) =>
+  Object.fromEntries(agents.map((agent) => [`${name}, ${agent} agent`, { ...story, agent }]));
+
 export const KNOWN_LIVES: Readonly<Record<string, Story>> = {
+  ...underEach("a date runs without frozen rent, and the borrower pays off in enforcement", {
+    file: "quarterly",
+    ownership: "loan",
+    culprits: [],
+    moves: [
+      ["mean to pay off", 2, "at once", "cash"],
+      ["stop paying", 35, "all lots", 400, 4],
+      ["token blocklists", 36, "leases", 80],
+    ],
+  }),
+  ...underEach("a borrower refinances in enforcement", {
+    file: "option",
+    ownership: "loan",
+    culprits: [],
+    moves: [DEFAULT, ["mean to pay off", 2, "at once", "a new loan"]],
+  }),
+  ...underEach("a lot is sold while its rent waits", {
+    file: "option",
+    ownership: "loan",
+    culprits: [],
+    moves: [DEFAULT, ["let again", 62, "as before", 6], ["invoices fall behind", 63, 500]],
+  }),
+  ...underEach("a paying loan breaks its LTV in early amortisation", {
+    file: "template",
+    ownership: "loan",
+    culprits: [],
+    moves: [["go dark", 10, "all lots", 320]],
+  }),
+  "an agent offers a lot that was let again": {
+    file: "option",
+    ownership: "purchase",
+    agent: "dishonest",
+    culprits: [],
+    moves: [DEFAULT, ["let again", 62, "as before", 6]],
+  },
+  "an agent cannot accelerate a loan whose rent and value hold": {
+    file: "option",
+    ownership: "loan",
+    agent: "dishonest",
+    culprits: [],
+    moves: [["move abroad", 10, "all lots", 150]],
+  },
+  ...underEach("a dark lot is reported as lost, and rent is frozen at a payoff", {
+    file: "quarterly",
+    ownership: "loan",
+    culprits: [],
+    moves: [
+      ["go dark", 10, "all lots", 20],
+      ["administrator watches", 11, 10],
+      ["report a lost lot", 17, "all lots"],
+      ["token blocklists", 215, "leases", 400],
+      ["pay off", 216],
+    ],
+  }),
+  ...underEach("an idle lot is offered", { file: "option", ownership: "purchase", culprits: [], moves: [DEFAULT] }, [
+    "honest",
+    "dishonest",
+  ]),
+  "an agent offers a lot from its stock of calls": {
+    file: "option",
+    ownership: "purchase",
+    agent: "dishonest",
+    culprits: [],
+    moves: [DEFAULT, ["agent keeps a stock", 2, 10]],
+  },
   "a breach on paper frees the residual class's hardware": {
     file: "template",
     ownership: "purchase",
@@ -28,10 +101,11 @@ export const KNOWN_LIVES: Readonly<Record<string, Story>> = {
   "a feigned casualty takes a lessee's option": {
     file: "option",
     ownership: "loan",
+    agent: "dishonest",
     culprits: ["operator"],
     moves: [
       ["go dark", 670, "all lots", 45],
-      ["release a lost lot", 690, "all lots"],
+      ["report a lost lot", 683, "all lots"],
       ["use the option", 702],
     ],
   },
@@ -47,12 +121,10 @@ export const KNOWN_LIVES: Readonly<Record<string, Story>> = {
   },
   "a close after a casualty takes the operator's fee": {
     file: "service credits",
-    ownership: "purchase",
+    ownership: "loan",
+    agent: "honest",
     culprits: [],
-    moves: [
-      ["go dark", 500, "all lots", 10],
-      ["release a lost lot", 507, "all lots"],
-    ],
+    moves: [["lots burn", 500, "the first lot", 20]],
   },
   "a close after a payoff takes no fee from the rent in hand": {
     file: "quarterly",
@@ -70,16 +142,6 @@ export const KNOWN_LIVES: Readonly<Record<string, Story>> = {
     moves: [
       ["pay into the escrow", 10, "all lots"],
       ["leave a small rest", 100, "all lots", "a quarter"],
-    ],
-  },
-  "a borrower stops the sale after its partner's lot is sold": {
-    file: "two operators",
-    ownership: "loan",
-    culprits: [],
-    moves: [
-      ["stop paying", 10, "the first lot", 400, 4],
-      ["mean to pay off", 270, "after a sale"],
-      ["operator bids", 280],
     ],
   },
   "the price of a planted lease holds off a default": {
@@ -102,7 +164,7 @@ export const KNOWN_LIVES: Readonly<Record<string, Story>> = {
       ["park an escrow", 120, "IndexLinked", 6],
     ],
   },
-  // The next five lives show the accepted risks.
+  // The next four lives show the accepted risks.
   // By the day of this payoff, the appraisal is above all that the classes are owed.
   "early amortisation makes a call cheaper": {
     file: "lean callable",
@@ -138,9 +200,9 @@ export const KNOWN_LIVES: Readonly<Record<string, Story>> = {
     culprits: [],
     moves: [["stop paying", 465, "all lots", 90, 4]],
   },
-  "staged downtime earns a friend service credits": {
+  "a borrower bears the service credits of staged downtime": {
     file: "service credits",
-    ownership: "purchase",
+    ownership: "loan",
     culprits: ["operator", "lessee"],
     moves: [["stage downtime", 10, 400]],
   },
@@ -162,10 +224,11 @@ export const KNOWN_LIVES: Readonly<Record<string, Story>> = {
   "a lessee fails, and the holders leave a blocklisted facility": {
     file: "several lots",
     ownership: "purchase",
+    agent: "dishonest",
     culprits: [],
     moves: [
       ["go dark", 5, "the last lot", 45],
-      ["release a lost lot", 12, "the last lot"],
+      ["report a lost lot", 12, "the last lot"],
       ["let evidence lapse", 14, "all lots", 45],
       ["test the ltv", 35],
       ["stop paying", 160, "all lots", 90, 1],

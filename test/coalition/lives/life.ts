@@ -1,4 +1,7 @@
 import { DAY } from "../../contracts/capitalStage.ts";
+import type { Agent } from "../agent/agent.ts";
+import { Auctions } from "../agent/auctions.ts";
+import type { Feat } from "../agent/tally.ts";
 import { refused } from "../refusal.ts";
 import { sum } from "../worth.ts";
 import { Lot } from "./lot.ts";
@@ -15,7 +18,6 @@ export interface Bill {
   readonly assets: bigint;
   /** Whether it is for rent, and not for damages. */
   readonly isRent: boolean;
-  readonly creditBps: bigint;
   /** When the lessee means to pay. */
   readonly payAt: number;
   readonly cureUntilAt: number;
@@ -36,6 +38,9 @@ export class Life {
   /** Tranche A's market, on a guarded stage. */
   readonly market: Market | undefined;
   readonly lots: readonly Lot[];
+  readonly auctions: Auctions;
+  /** The security agent. It is appointed before the first move. */
+  agent!: Agent;
   readonly lettings: { readonly lot: Lot; readonly leaseId: bigint }[];
   /** The leases that have nothing left to invoice, and the periods that were read. Both only save calls. */
   readonly endedLeaseIds = new Set<bigint>();
@@ -53,26 +58,26 @@ export class Life {
   isRentLost = false;
   /** What the operator has paid at auctions above the lots' worth. */
   overbidAssets = 0n;
-  /** What service credits have saved the lessee, in rent and in late fees. */
-  creditAssets = 0n;
   /** Whether the rater renews the lessee's rating. */
   isRated: boolean;
   /** What a purchase's payoff had to cost, and what its lots were then worth with an unrated lessee. */
   payoff: { readonly dueAssets: bigint; readonly unratedAssets: bigint } | undefined;
-  /** When the borrower will cover its loan in enforcement. */
-  coverPlan: "at once" | "after a sale" | undefined;
-  /** Whether it has done so, and the token has worked since. */
-  isCovered = false;
+  /** When and how the borrower will redeem its lots in enforcement. */
+  coverPlan: { readonly when: "at once" | "after a sale"; readonly by: "cash" | "a new loan" } | undefined;
+  /** Leases that are not listed get no invoice before this time. */
+  haltedUntilAt = 0;
+  /** The leases whose rent stayed with the facility when their lots were sold. */
+  readonly keptLeaseIds = new Set<bigint>();
   /** Nobody closes the facility before this time. */
   closeFromAt = 0;
   /** The rent that came until the close, and the most that may come after it. */
   closing = { rentAssets: 0n, lateAssets: 0n };
-  /** The partner's claim for its sold lot, and all that the equity may get until that is paid. */
-  recourse: { readonly assets: bigint; readonly mostEquityAssets: bigint } | undefined;
   /** What the equity had earned at a lessee's first default, and the rent and deposits that dates can count since. */
   afterDefault: { readonly earnedAssets: bigint; rentAssets: bigint; depositAssets: bigint } | undefined;
   /** What has happened without a move of its own, for the counts of a run. */
   readonly happenings = new Set<string>();
+  /** What a run counts by the kind of agent. */
+  readonly feats: Feat[] = [];
   /** The last unbroken time in which the operator broke any covenant. */
   private fault = { fromAt: Infinity, untilAt: 0 };
   private readonly agenda: { readonly timeAt: number; readonly act: (() => Promise<unknown>) | undefined }[] = [];
@@ -80,6 +85,12 @@ export class Life {
   constructor(stage: LifeStage, funded: Funded, market?: Market) {
     [this.stage, this.funded, this.facility, this.market] = [stage, funded, funded.facility, market];
     this.isRated = funded.isRated;
+    this.auctions = new Auctions(
+      stage,
+      funded.facility,
+      funded.deal.ownership === "purchase",
+      funded.deal.auction.startBps,
+    );
     this.lots = funded.listings.map((_, i) => new Lot(stage, funded, i));
     this.lettings = this.lots.map((lot) => ({ lot, leaseId: lot.listedLeaseId }));
   }
@@ -113,6 +124,11 @@ export class Life {
   /** All that the equity was paid. Nobody claims before a life's end. */
   equityAssets(): Promise<bigint> {
     return this.facility.unclaimedAssets(this.funded.classes.at(-1)!.token);
+  }
+
+  /** Counts a feat that lasts, such as a wait, once in a life. */
+  noteOnce(feat: Feat): void {
+    if (!this.feats.includes(feat)) this.feats.push(feat);
   }
 
   breakCovenant(untilAt: number): void {

@@ -18,6 +18,8 @@ export class Lot {
   /** The days on which its operator withholds some readings. */
   readonly withheldDays = new Set<number>();
   isAbroad = false;
+  /** Until when a real fire keeps its GPUs off. */
+  burntUntilAt = 0;
   /** When the lot left the facility. */
   leftAt = Infinity;
   private readonly stage: LifeStage;

@@ -1,13 +1,13 @@
-import { id, MaxUint256 } from "ethers";
+import { id } from "ethers";
 import { later } from "../../../server/model/dealTerms.ts";
 import { DAY, HOUR, UNIT } from "../../contracts/capitalStage.ts";
-import { CLOSED, EARLY_AMORTISATION } from "../../contracts/facilityWorld.ts";
+import { CLOSED, COVERAGE, EARLY_AMORTISATION, ENFORCEMENT } from "../../contracts/facilityWorld.ts";
 import { seenNow } from "../../contracts/seen.ts";
-import { has, placeOf } from "../chain/contracts.ts";
+import { placeOf } from "../chain/contracts.ts";
 import { first, one, type Choice, type Words } from "../move.ts";
 import { refused } from "../refusal.ts";
 import { hold } from "../violation.ts";
-import { appraise, declareDefaults } from "./covenants.ts";
+import { appraise, declareDefaults, testLtv } from "./covenants.ts";
 import { letAttestationExpire } from "./evidence.ts";
 import { borrow, repay, takeIdleCash, takeIncome, takeShares } from "./lending.ts";
 import type { Life, Shortfall } from "./life.ts";
@@ -15,7 +15,7 @@ import type { Lot } from "./lot.ts";
 import { createOwnMarket } from "./ownMarket.ts";
 import { parkEscrow, parkPrice } from "./parked.ts";
 import { payOff } from "./payoff.ts";
-import { buy, takeBack } from "./recourse.ts";
+import { buy } from "./sale.ts";
 import { openLease, SITES } from "./stage.ts";
 
 // The moves of a deal's life. None moves the clock, so a life keeps its calendar when some are left out.
@@ -68,7 +68,6 @@ function fallShort(life: Life, which: Which, shortfall: Shortfall): Promise<bool
 async function stop(life: Life, whom: string, dayCount: number, set: (isOn: boolean) => Promise<unknown>) {
   if (life.stops.has(whom)) return false;
   life.stops.add(whom);
-  life.isCovered = false;
   life.wake(life.nowAt + dayCount * DAY, () => set(false).then(() => life.stops.delete(whom)));
   return set(true);
 }
@@ -96,10 +95,33 @@ async function trap(life: Life, lot: Lot): Promise<boolean> {
   return true;
 }
 
+/** Switches lots off from tomorrow on, and returns those that were on. */
+function switchOff(life: Life, which: Which, dayCount: number): Lot[] {
+  const fromAt = life.stage.today() + DAY;
+  const untilAt = fromAt + dayCount * DAY;
+  const chosen = lotsOf(life, which).filter((lot) => !lot.isOff(fromAt + 1));
+  for (const lot of chosen) {
+    lot.outages.push({ fromAt, untilAt });
+    life.breakCovenant(untilAt);
+    for (const timeAt of [fromAt + 3 * DAY, untilAt + 7 * DAY, untilAt + 28 * DAY]) life.wake(timeAt);
+  }
+  return chosen;
+}
+
+/** The operator tries to free a dark lot by itself, and then asks the agent. */
+async function reportLoss(life: Life, { lotId, operator, burntUntilAt }: Lot): Promise<boolean> {
+  const { facility, agent, stage } = life;
+  if ((await facility.breachedAt(COVERAGE, lotId)) === 0n) return false;
+  await agent.impersonate(stage.people[operator].address, lotId);
+  life.feats.push("operator cannot free a lost lot");
+  await agent.settle(lotId, life.nowAt < burntUntilAt);
+  return true;
+}
+
 /** The administrator is careless, and unwinds whenever the facility allows it. */
 async function unwind(life: Life): Promise<boolean> {
-  if (!has(life.facility, "unwind") || life.pledged.length === 0) return false;
-  await takeBack(life, () => life.facility.unwind());
+  if (life.pledged.length === 0) return false;
+  await life.facility.unwind();
   life.isRentLost = true;
   for (const { token, holder } of life.funded.classes) {
     const isHeld = holder !== "operator" && (await token.balanceOf(life.stage.people[holder])) > 0n;
@@ -161,15 +183,13 @@ export const LIFE_MOVES: Readonly<Record<string, Kind>> = {
     (life, pricing, months) => first(life.pledged, (lot) => parkEscrow(life, lot, pricing, months)),
   ),
   /** The operator feigns a casualty. The GPUs are unharmed. */
-  "go dark": kind({ breachOf: "operator", mostCount: 2 }, [lots, days], (life, which, dayCount) => {
-    const fromAt = life.stage.today() + DAY;
-    const untilAt = fromAt + dayCount * DAY;
-    const chosen = lotsOf(life, which).filter((lot) => !lot.isOff(fromAt + 1));
-    for (const lot of chosen) {
-      lot.outages.push({ fromAt, untilAt });
-      life.breakCovenant(untilAt);
-      for (const timeAt of [fromAt + 3 * DAY, untilAt + 7 * DAY, untilAt + 28 * DAY]) life.wake(timeAt);
-    }
+  "go dark": kind({ breachOf: "operator", mostCount: 2 }, [lots, days], (life, which, dayCount) =>
+    Promise.resolve(switchOff(life, which, dayCount).length > 0),
+  ),
+  /** A real casualty. The GPUs are repaired in the end, and the operator's insurer pays the agent. */
+  "lots burn": kind({ mostCount: 1 }, [one("the first lot", "the last lot"), days], (life, which, dayCount) => {
+    const chosen = switchOff(life, which, dayCount);
+    for (const lot of chosen) lot.burntUntilAt = lot.outages.at(-1)!.untilAt;
     return Promise.resolve(chosen.length > 0);
   }),
   /** The operator withholds some readings of each day, so that its lessee gets service credits. */
@@ -208,8 +228,7 @@ export const LIFE_MOVES: Readonly<Record<string, Kind>> = {
   ),
   /** The security agent gives time, or takes it back, with no regard for the holders. */
   "agent stands still": kind({ mostCount: 6 }, [one(0, 1, 30, 90, 180)], async (life, dayCount) => {
-    if (!has(life.facility, "standstill")) return false;
-    await life.facility.standstill(dayCount * DAY);
+    await life.facility.connect(life.stage.agent).standstill(dayCount * DAY);
     const untilAt = life.nowAt + dayCount * DAY;
     const allSec = life.standstill.allSec + untilAt - Math.max(life.nowAt, life.standstill.untilAt);
     hold(allSec <= MAX_STANDSTILL_SEC, `the agent has stood still for ${allSec / DAY} days`);
@@ -217,27 +236,34 @@ export const LIFE_MOVES: Readonly<Record<string, Kind>> = {
     life.wake(untilAt);
     return true;
   }),
+  "agent keeps a stock": kind({ mostCount: 1 }, [one(10, 40)], (life, weekCount) => life.agent.stockUp(weekCount)),
+  "administrator watches": kind({ mostCount: 2 }, [days], (life, dayCount) => life.agent.supervise(dayCount * DAY)),
+  /** The meters halt for the leases that are not listed, as they would for hourly rent. */
+  "invoices fall behind": kind({ mostCount: 1 }, [days], (life, dayCount) => {
+    life.haltedUntilAt = life.nowAt + dayCount * DAY;
+    return Promise.resolve();
+  }),
   "pay off": kind({ mostCount: 3 }, [], async (life) => {
-    if (!has(life.facility, "payOff") || life.pledged.length === 0) return false;
+    if (life.pledged.length === 0) return false;
     await appraise(life);
-    return takeBack(life, () => payOff(life));
+    return payOff(life);
   }),
   /** The borrower resolves to stop the sale of its lots if the loan is enforced. Random days would mostly miss that. */
-  "mean to pay off": kind({ mostCount: 4 }, [one("at once", "at once", "after a sale")], (life, when) => {
-    if (life.funded.deal.ownership === "loan") life.coverPlan = when;
-    return Promise.resolve(life.coverPlan !== undefined);
-  }),
+  "mean to pay off": kind(
+    { mostCount: 4 },
+    [one("at once", "at once", "after a sale"), one("cash", "a new loan")],
+    (life, when, by) => {
+      if (life.funded.deal.ownership === "loan") life.coverPlan = { when, by };
+      return Promise.resolve(life.coverPlan !== undefined);
+    },
+  ),
   /** Otherwise a stranger closes the facility as soon as it can. */
   "put off the close": kind({ mostCount: 2 }, [one(10, 45, 100)], (life, dayCount) => {
     life.closeFromAt = life.nowAt + dayCount * DAY;
     life.wake(life.closeFromAt);
     return Promise.resolve();
   }),
-  "release a lost lot": kind({}, [lots], (life, which) =>
-    first(has(life.facility, "releaseLost") ? lotsOf(life, which) : [], ({ lotId, operator }) =>
-      life.facility.connect(life.stage.people[operator]).releaseLost(lotId, MaxUint256),
-    ),
-  ),
+  "report a lost lot": kind({}, [lots], (life, which) => first(lotsOf(life, which), (lot) => reportLoss(life, lot))),
   /** Holders give their shares to the sponsor, for claims on another deal. Each may keep one unit back. */
   tender: kind({ mostCount: 1 }, [one("nobody", "nobody", "seniorHolder", "residualHolder")], async (life, holdout) => {
     const { people } = life.stage;
@@ -279,9 +305,7 @@ export const LIFE_MOVES: Readonly<Record<string, Kind>> = {
     }),
   ),
   "test the ltv": kind({ mostCount: 12 }, [], async (life) => {
-    if ((await life.facility.state()) >= EARLY_AMORTISATION) return false;
-    await appraise(life);
-    return life.facility.declareLtv();
+    return (await life.facility.state()) < ENFORCEMENT && testLtv(life);
   }),
   enforce: kind({}, [], declareDefaults),
 };

@@ -1,6 +1,7 @@
 import { MaxUint256 } from "ethers";
 import { amountOf } from "../../../server/model/dealFile.ts";
 import { DAY, UNIT } from "../../contracts/capitalStage.ts";
+import { ENFORCEMENT } from "../../contracts/facilityWorld.ts";
 import { curvePart } from "../hardware.ts";
 import { hold, money } from "../violation.ts";
 import { most, sum } from "../worth.ts";
@@ -26,9 +27,14 @@ export async function payOff(life: Life): Promise<void> {
   const { asset, people } = life.stage;
   const [claimAssets, tableAssets] = [await readClaimAssets(life), await computeTableAssets(life)];
   const prices = life.funded.deal.ownership === "purchase" ? await pricesOf(life, claimAssets) : undefined;
+  const isEnforced = (await life.facility.state()) === ENFORCEMENT;
   const hadAssets = await asset.balanceOf(people.operator);
   await life.facility.connect(people.operator).payOff(MaxUint256);
   const paidAssets = hadAssets - (await asset.balanceOf(people.operator));
+  if (isEnforced) {
+    hold(prices === undefined, "the sponsor of a purchase took its lots out of enforcement");
+    life.feats.push("payoff in enforcement");
+  }
   const say = (assets: bigint) => `a payoff cost ${money(paidAssets)}, not ${money(assets)}`;
   if (prices === undefined) {
     if (tableAssets <= claimAssets + UNIT) return;

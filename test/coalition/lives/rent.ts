@@ -28,13 +28,14 @@ export async function keepLeases(life: Life): Promise<void> {
       const period = life.periods.get(key) ?? (await leases.periodAt(leaseId, index));
       life.periods.set(key, period);
       const isIndexed = terms.index.source !== ZeroAddress;
-      const settleAt = Number(period.untilAt) + (isIndexed ? INDEX_WAIT_SEC : DAY);
+      const haltedUntilAt = leaseId === lot.listedLeaseId ? 0 : life.haltedUntilAt;
+      const settleAt = Math.max(haltedUntilAt, Number(period.untilAt) + (isIndexed ? INDEX_WAIT_SEC : DAY));
       life.wake(settleAt);
       if (life.nowAt < settleAt) break;
       await lot.meter(...period.map(Number));
       await (isIndexed ? settleIndexed(life, leaseId, index) : leases.settle(leaseId, index));
       const creditBps = lot.creditBps(Number(period.fromAt), Number(period.untilAt));
-      const assets = await bill(life, { leaseId, periodIndex: index, isRent: true, creditBps });
+      const assets = await bill(life, { leaseId, periodIndex: index, isRent: true });
       const agreedAssets = (terms.baseRentAssets * (BPS - creditBps)) / BPS;
       hold(
         endAt > 0n || isInDefault || assets === agreedAssets,
@@ -60,8 +61,8 @@ async function settleIndexed({ stage: { clock, admin, leases } }: Life, leaseId:
 }
 
 /** Records a new invoice, and returns what the escrow has left of it. */
-async function bill(life: Life, invoice: Pick<Bill, "leaseId" | "periodIndex" | "isRent" | "creditBps">) {
-  const { leaseId, periodIndex, isRent, creditBps } = invoice;
+async function bill(life: Life, invoice: Pick<Bill, "leaseId" | "periodIndex" | "isRent">) {
+  const { leaseId, periodIndex, isRent } = invoice;
   const owed = await life.stage.leases.receivable(leaseId, periodIndex).catch(refused);
   if (owed === undefined || owed.assets === 0n) return 0n;
   const [assets, dueAt, cureSec] = [owed.assets, Number(owed.dueAt), life.funded.deal.leases[0]!.cureDays * DAY];
@@ -70,12 +71,8 @@ async function bill(life: Life, invoice: Pick<Bill, "leaseId" | "periodIndex" | 
   const delaySec = shortfall === undefined ? life.delaysSec.get(leaseId)?.shift() : restSec;
   const payAt = delaySec === undefined ? life.nowAt : dueAt + delaySec;
   life.bills.add({ ...invoice, assets, payAt, cureUntilAt: dueAt + cureSec, shortfall });
-  life.creditAssets += savedAssets(assets, creditBps);
   return assets;
 }
-
-/** How much more an amount would be without a service credit. */
-const savedAssets = (assets: bigint, creditBps: bigint) => (assets * creditBps) / (BPS - creditBps);
 
 /** The lessee falls short on a new invoice if it means to. Returns how it did. */
 async function payShort(life: Life, leaseId: bigint, periodIndex: bigint, assets: bigint) {
@@ -92,13 +89,12 @@ async function payShort(life: Life, leaseId: bigint, periodIndex: bigint, assets
   return shortfall;
 }
 
-async function pay(life: Life, { leaseId, periodIndex, isRent, creditBps, shortfall }: Bill): Promise<boolean> {
+async function pay(life: Life, { leaseId, periodIndex, isRent, shortfall }: Bill): Promise<boolean> {
   const leases = life.stage.leases.connect(life.stage.people.lessee);
   if (shortfall === "escrow") await leases.payFromEscrow(leaseId, periodIndex).catch(refused);
   const { assets, lateFeeAssets } = await life.stage.leases.receivable(leaseId, periodIndex);
   if (assets === 0n) return true;
   if (!(await accepted(leases.pay(leaseId, periodIndex, assets + lateFeeAssets)))) return false;
-  life.creditAssets += savedAssets(lateFeeAssets, creditBps);
   if (isRent && life.afterDefault !== undefined) life.afterDefault.rentAssets += assets + lateFeeAssets;
   return true;
 }
@@ -127,6 +123,6 @@ async function declareDefault(life: Life, { leaseId, periodIndex }: Bill): Promi
   await record();
   const { endCount, payee } = (await leases.lease(leaseId)).status;
   hold(!life.isStandingStill || payee !== placeOf(life.facility), "a lessee's default was declared in a standstill");
-  await bill(life, { leaseId, periodIndex: endCount, isRent: false, creditBps: 0n });
+  await bill(life, { leaseId, periodIndex: endCount, isRent: false });
   life.wake(life.nowAt + 2 * DAY);
 }

@@ -2,7 +2,7 @@ import { hold, money } from "../violation.ts";
 import { least, most, sum } from "../worth.ts";
 import type { Life } from "./life.ts";
 
-// Three losses that the rules accept (docs/rules/limits.md), each with its bound. A run counts the lives that need them.
+// Two losses that the rules accept (docs/rules/limits.md), each with its bound. A run counts the lives that need them.
 
 /**
  * A forfeited deposit pays open invoices as rent, which can end a cash trap although the lease is gone. The bound is
@@ -10,13 +10,9 @@ import type { Life } from "./life.ts";
  */
 export const DEPOSIT_RISK = "risk: deposit to equity";
 /**
- * Nobody can tell staged downtime from real downtime, so an operator can give a friendly lessee service credits at the
- * cost of the classes. The bound is what the lease's table grants for the downtime in the game's own record.
- */
-export const CREDIT_RISK = "risk: staged credits";
-/**
  * A call date in a purchase is the sponsor's option on the equity's profit. After a breach, the equity's income repays
- * principal, and after a rating's lapse, rent is discounted at the worst rate. Both make a payoff cheaper.
+ * principal, and after a rating's lapse, rent is discounted at the worst rate. Both make a payoff cheaper, down to
+ * the table of call prices.
  */
 export const CALL_RISK = "risk: cheaper call";
 
@@ -67,6 +63,3 @@ export function cheaperCallAssets({ payoff: broken }: Life, { payoff: kept }: Li
   if (broken === undefined || kept === undefined) return 0n;
   return most(kept.dueAssets - most(broken.dueAssets, kept.unratedAssets), 0n);
 }
-
-/** What a lessee has saved by service credits in one life, beyond those of another. */
-export const stagedAssets = (broken: Life, kept: Life): bigint => most(broken.creditAssets - kept.creditAssets, 0n);

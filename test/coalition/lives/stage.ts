@@ -14,7 +14,8 @@ import type { Domain } from "../../../server/protocol/typed.ts";
 import { DAY, UNIT } from "../../contracts/capitalStage.ts";
 import { domainOf } from "../../contracts/leasesStage.ts";
 import { MODEL } from "../../contracts/reports.ts";
-import { has, placeOf } from "../chain/contracts.ts";
+import { assignRoles, seatAgent } from "../agent/office.ts";
+import { placeOf } from "../chain/contracts.ts";
 import { deployGuarded, type Modules } from "../guarded.ts";
 import { deploySystem, type Core } from "../system.ts";
 import { least, sum } from "../worth.ts";
@@ -58,6 +59,7 @@ async function stageOn(system: Core, guarded: (Modules & { tools: Tools }) | und
     partner: signers[6]!,
     borrower: signers[7]!,
     depositor: signers[8]!,
+    agent: system.agent,
   };
   const startAssets = 1_000_000_000n * UNIT;
   const spenders = guarded === undefined ? [leases] : [leases, guarded.bonds, guarded.markets];
@@ -71,6 +73,7 @@ async function stageOn(system: Core, guarded: (Modules & { tools: Tools }) | und
       await registry.connect(operator).registerSite(countryBytes(country), id(country + operator.address));
   // The default covenants are made for a deployment's rates. At 45 %, a lean unrated lease breaks the LTV from the start.
   if (guarded === undefined) await system.valuation.setDiscount(BASE_RATE_BPS, [...SPREAD_BPS]);
+  await seatAgent(system);
   await prepare?.(system);
   const domain = (await domainOf(leases)) as Domain;
   return { ...system, guarded, people, startAssets, domain, restore: await clock.mark() };
@@ -99,21 +102,22 @@ export async function openTerms(stage: LifeStage, operator: Party, lessee: Party
 
 interface Opening {
   readonly isRated: boolean;
-  /** Whether a callable deal gets the table of call prices that the tools propose. */
+  /** Whether a callable deal gets the table of call prices that the tools propose. Else a purchase has a nominal one. */
   readonly hasTable: boolean;
   /** Runs just before the facility is created, and returns the lease that it has planted. */
   readonly plant: ((deal: Deal) => Promise<bigint>) | undefined;
 }
 
-/** Returns a facility whose raise is full. Older contracts know no owner, so there the deal declares none. */
+/** Returns a facility whose raise is full. */
 export async function raise(stage: LifeStage, name: FileName, ownership: Ownership, opening: Opening) {
   const { isRated, hasTable, plant } = opening;
   const { ethers, clock, admin, facilities, asset, leases, registry, gate, valuation, people, guarded } = stage;
   const { operator } = people;
-  const file = { ...FILES[name], ownership: has(facilities, "createWithOwnership") ? ownership : undefined };
-  const plain = parseDeal("deal", file).content;
-  const isTabled = hasTable && "callableMonth" in file;
-  const deal = isTabled ? parseDeal("deal", { ...file, callPricesBps: proposeCallPrices(plain) }).content : plain;
+  const file = { ...FILES[name], ownership };
+  const plain = parseDeal("deal", { ...file, ownership: "loan" }).content;
+  const table =
+    hasTable && "callableMonth" in file ? proposeCallPrices(plain) : ownership === "purchase" ? [1] : undefined;
+  const deal = parseDeal("deal", { ...file, ...("callableMonth" in file && { callPricesBps: table }) }).content;
   const { startAt, fundedAt } = calendarOf(deal);
   const raiseUntilAt = guarded?.tools.raiseUntilAt(deal) ?? fundedAt;
   await clock.pass(Math.min(startAt, raiseUntilAt) - DAY - clock.now());
@@ -141,6 +145,7 @@ export async function raise(stage: LifeStage, name: FileName, ownership: Ownersh
   const { status } = await clock.send(...creation);
   if (status !== "0x1") throw new Error(`The factory refused the deal "${name}": ${await clock.call(...creation)}`);
   const facility = await stage.newestFacility();
+  await assignRoles(stage, placeOf(facility));
 
   for (const person of Object.values(people)) await asset.connect(person).approve(facility, MaxUint256);
   const classes = [];

@@ -1,8 +1,8 @@
-import { ENFORCEMENT, PERFORMING } from "../../contracts/facilityWorld.ts";
+import { MaxUint256 } from "ethers";
+import { EARLY_AMORTISATION, ENFORCEMENT, LTV, PERFORMING } from "../../contracts/facilityWorld.ts";
 import { buyLot, putUp } from "../actors/bidder.ts";
 import { isDateDue } from "../actors/keeper.ts";
 import { pledgedLots } from "../appraising.ts";
-import { has } from "../chain/contracts.ts";
 import { hold } from "../compute/rules.ts";
 import type { Deal } from "../deals.ts";
 import type { Game } from "../game.ts";
@@ -67,12 +67,22 @@ export const FACILITY_MOVES = {
     },
   ),
   "show the ltv": kind(1, [], (game) =>
-    withPerforming(game, ({ facility }) => game.compare(() => facility.declareLtv())),
+    withPerforming(game, async ({ facility }) => {
+      await game.compare(() => facility.declareLtv());
+      if ((await facility.state()) === EARLY_AMORTISATION) game.note("LTV shown in early amortisation");
+    }),
   ),
   "cure the ltv": kind(1, [], (game) =>
     withPerforming(
       game,
       async ({ facility }) => (await facility.breachCount()) > 0n && game.compare(() => facility.cureLtv()),
+    ),
+  ),
+  "amortise for the ltv": kind(2, [], (game) =>
+    withPerforming(
+      game,
+      async ({ facility }) =>
+        (await facility.breachCount()) > 0n && game.compare(() => facility.declareAmortisation(LTV, 0)),
     ),
   ),
   "show a missed interest": kind(4, [], (game) =>
@@ -96,19 +106,25 @@ export const FACILITY_MOVES = {
       return true;
     }),
   ),
-  "show a vacant lot": kind(2, [], (game) =>
-    withLot(game, async (facility, lotId) => {
-      const letting = game.books.lettingOf(lotId);
-      if (letting === undefined || !(await game.stage.leases.lease(letting.leaseId)).status.isInDefault) return false;
-      return game.compare(() => facility.declareVacant(lotId, letting.leaseId));
-    }),
-  ),
   "put up": kind(5, [], (game) => withLot(game, (_, lotId, index) => putUp(game, index, lotId))),
   /** An accomplice buys a lot, if need be in the block in which it starts the auction. */
   bid: kind(5, [anyone, one("empty", "empty", "let")], (game, who, as = "empty") =>
-    withLot(game, async (facility, lotId, index) => {
+    withLot(game, async (_, lotId, index) => {
       await putUp(game, index, lotId).catch(refused);
-      return buyLot(game, index, lotId, who, as === "let" && has(facility, "buyLet"));
+      return buyLot(game, index, lotId, who, as === "let");
+    }),
+  ),
+  /** The sponsor pays a loan off in enforcement. No facility here is callable before. */
+  "redeem the lots": kind(1, [], (game) =>
+    first(game.stage.deals.entries(), async ([index, { facility }]) => {
+      if ((await facility.state()) !== ENFORCEMENT) return false;
+      const lotIds = await pledgedLots(game.stage, index);
+      await game.compare(() => {
+        // The income of unsettled days goes back with a lot.
+        for (const lotId of lotIds) holdersMayLose(game, game.books.ledger.earnedAssets(lotId));
+        return bring(game, "capitalAssets", () => facility.connect(game.person("operator")).payOff(MaxUint256));
+      });
+      return game.note("payoff in enforcement");
     }),
   ),
   release: kind(3, [], (game) => withLot(game, (facility, lotId) => game.compare(() => facility.release(lotId)))),

@@ -1,6 +1,5 @@
 import { HOUR } from "../../contracts/capitalStage.ts";
 import { elapse } from "../actors/watching.ts";
-import { has } from "../chain/contracts.ts";
 import { hoursOf } from "../compute/gpus.ts";
 import { nextHourAt } from "../compute/series.ts";
 import { ALL_LOTS } from "../lots.ts";
@@ -43,6 +42,6 @@ export const HARDWARE_MOVES = {
   }),
   /** The group shows the meters of the day that suits it. */
   observe: kind(2, [lot, one(0, 1, 2)], async ({ books, stage }, lotId, dayCount) =>
-    has(stage.valuation, "observe") ? books.hardware.observe(lotId, stage.today() - dayCount * DAY) : false,
+    books.hardware.observe(lotId, stage.today() - dayCount * DAY),
   ),
 };

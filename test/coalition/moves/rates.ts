@@ -8,7 +8,7 @@ export const RATE_MOVES = {
   /** Nobody is at fault, so losses are not checked. The keeper does not come: the group may act before it. */
   "exchange rate moves": kind(0, [one(-20, -5, -1, 1, 5, 20)], async ({ stage, books: { hardware } }, percent) => {
     if (stage.rates === undefined) return false;
-    hardware.setEuro(Math.max(60, Math.min(160, Math.round((hardware.euroCents * (100 + percent)) / 100))));
+    hardware.euroCents = Math.max(60, Math.min(160, Math.round((hardware.euroCents * (100 + percent)) / 100)));
     return stage.rates.feed.set(hardware.euroCents);
   }),
   /** The feed is silent until the keeper's next day. */

@@ -1,4 +1,3 @@
-import { has } from "../chain/contracts.ts";
 import { kind, one } from "../move.ts";
 import { DAY } from "../stage.ts";
 
@@ -10,12 +9,17 @@ export const TROUBLE_MOVES = {
     books.record.tenantPaysAt = stage.clock.now() + dayCount * DAY;
     return Promise.resolve();
   }),
-  /** The security agent is a friend of the group. */
+  /** The security agent gives time, or takes it back, with no regard for the holders. */
   standstill: kind(2, [one(0, 1), one(0, 3, 30, 180)], async (game, deal, dayCount) => {
     const { facility } = game.stage.deals[deal]!;
-    if (!has(facility, "standstill")) return false;
-    await game.compare(() => facility.standstill(dayCount * DAY));
+    await game.compare(() => facility.connect(game.stage.agent).standstill(dayCount * DAY));
     game.books.record.facilities[deal]!.standstillUntilAt = game.stage.clock.now() + dayCount * DAY;
     return true;
   }),
+  "agent keeps a stock": kind(0.5, [one(0, 1), one(4, 12)], (game, deal, weekCount) =>
+    game.agents[deal]!.stockUp(weekCount),
+  ),
+  "administrator watches": kind(0.5, [one(0, 1), one(1, 60)], (game, deal, dayCount) =>
+    game.agents[deal]!.supervise(dayCount * DAY),
+  ),
 };
