@@ -38,7 +38,8 @@ function planOffer(run: Run, lotId: string, at: number, untilAt: number, month: 
     const bidAt = (timeAt: number) => Number(bidOf(run, lotId, timeAt, month));
     if (isWorthKeeping(rentOf(run, lotId, month), bidAt, at, endAt)) causeAt = Infinity;
   } else causeAt = findIdleAt(run, lotId);
-  if (causeAt >= untilAt) offersAt.delete(lotId);
+  // Two moments can share a second, so a cause of this one counts although `untilAt` is no later.
+  if (causeAt > at && causeAt >= untilAt) offersAt.delete(lotId);
   else if (!offersAt.has(lotId)) offersAt.set(lotId, causeAt + start.agentSec);
 }
 
