@@ -95,7 +95,7 @@ export async function readOffer(chain: Chain, data: string, deal?: Deal): Promis
     terms,
     isLoan: borrower !== undefined,
     fundedAt,
-    lots: await inTurn(listings, (listing) => readLot(chain, listing, { asset, fundedAt, nowAt }, deal)),
+    lots: await inTurn(listings, (listing) => readOfferedLot(chain, listing, { asset, fundedAt, nowAt }, deal)),
     indexBps: await inTurn(terms.classes, async ({ floating }) => {
       if (floating === undefined) return 0n;
       const { rateE7 } = await contracts.referenceRates!.rateBefore(floating.indexId, nowAt + 1n);
@@ -139,8 +139,9 @@ async function judgeListings(
   return [];
 }
 
-async function readLot(
-  { contracts }: Chain,
+/** What a listed lot and its lease bring from `fundedAt` on. */
+export async function readOfferedLot(
+  { contracts }: Pick<Chain, "contracts">,
   { lotId, leaseId }: Listing,
   { asset, fundedAt, nowAt }: { asset: string; fundedAt: bigint; nowAt: bigint },
   deal?: Deal,

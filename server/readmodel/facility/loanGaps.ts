@@ -1,18 +1,16 @@
 import { LRUCache } from "lru-cache";
 
+import { readOfferedLot } from "../../actions/sponsor/creationChecks.ts";
 import { atMost } from "../../chain/atMost.ts";
 import type { BlockRow } from "../../chain/events.ts";
 import { measureGap } from "../../model/loanGap.ts";
-import { readLot, type PoolSource, type ReadLot } from "../../model/lotsAhead.ts";
 import { scheduleOf } from "../../model/schedule.ts";
 import { replayFor } from "../../older/replay.ts";
 import { sum } from "../../protocol/bigints.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
-import { rateRayOf } from "../../protocol/currencies.ts";
 import { PAYING_STATES } from "../../protocol/deal.ts";
 import { GAP_ISSUES } from "../../protocol/financing/knownIssues.ts";
 import { HOUR_SEC } from "../../protocol/seconds.ts";
-import { BPS } from "../../protocol/units.ts";
 import type { Facility } from "../../schemas/api.ts";
 import { replayedEventsOf } from "../audit/paperEvents.ts";
 import type { InView } from "../views.ts";
@@ -52,9 +50,12 @@ async function hasGap(view: InView, contractsAfter: ContractsAfter, facility: Fa
     events: await replayedEventsOf(now, address),
   }));
   const contracts = contractsAfter(head);
-  const source = { contracts, address, asset, rateRay: await rateRayOf(contracts, asset), nowAt: head.time };
   const isDrawn = PAYING_STATES.includes(state);
-  const lots = await atMost(AT_ONCE, isDrawn ? facility.lotIds : facility.listedLotIds, (id) => readLot(source, id));
+  const place = { asset, fundedAt: head.time, nowAt: head.time };
+  const lots = await atMost(AT_ONCE, isDrawn ? facility.lotIds : facility.listedLotIds, async (lotId) => {
+    const listing = { lotId: BigInt(lotId), leaseId: await contracts.facility(address).listedLeaseOf(lotId) };
+    return await readOfferedLot({ contracts }, listing, place);
+  });
   const { terms, classes, reserveAssets } = replayFor(facility)(events).facility;
   const planned = terms.classes.map((one) => ({
     outstandingAssets: one.targetAssets,
@@ -66,17 +67,8 @@ async function hasGap(view: InView, contractsAfter: ContractsAfter, facility: Fa
     nextIndex: facility.paymentCount,
     seniors: (isDrawn ? classes : planned).slice(0, -1),
     reserveAssets: isDrawn ? reserveAssets : terms.initialReserveAssets,
-    bookAssetsAt: (timeAt) => sum(lots.map(({ bookAt }) => BigInt(Math.floor(bookAt(timeAt))))),
-    rents: (await atMost(AT_ONCE, lots, (lot) => readFirmRents(source, lot))).flat(),
+    bookAssetsAt: (timeAt) => sum(lots.map((lot) => lot.bookAssetsAt(timeAt))),
+    rents: lots.flatMap(({ rents, isRated }) => (isRated ? rents : [])),
   });
   return gap.assets > 0n;
-}
-
-/** The rent to come of a lot's listed lease after its largest credits, if the lessee is rated and not in default. */
-async function readFirmRents({ contracts, address, nowAt }: PoolSource, { lotId, leaseId, rents }: ReadLot) {
-  if (leaseId === 0n || leaseId !== (await contracts.facility(address).listedLeaseOf(lotId))) return [];
-  const { lessee, isInDefault, isRelated, creditBps } = await contracts.leases.standing(leaseId);
-  const { asOfAt, maxAgeSec } = await contracts.valuation.ratingOf(lessee);
-  if (isInDefault || isRelated || nowAt > asOfAt + maxAgeSec) return [];
-  return rents.map(({ periodEndAt, assets }) => ({ endAt: periodEndAt!, assets: (assets * (BPS - creditBps)) / BPS }));
 }
