@@ -26,6 +26,8 @@ export interface Parties {
   publishers: HardhatEthersSigner[];
   /** The holders of a new facility's classes. */
   newHolders: HardhatEthersSigner[];
+  /** The security agent. */
+  agent: HardhatEthersSigner;
 }
 
 /** The contracts on a chain, and those who use them. */
@@ -55,6 +57,7 @@ export function partiesOf(deal: Deal, signers: readonly HardhatEthersSigner[]): 
     holders: several(deal.classes.length + 1),
     publishers: several(3),
     newHolders: several(2),
+    agent: one(),
   };
   const operatingIndex = operatingFeeIndexOf(deal);
   if (operatingIndex >= 0) parties.payees[operatingIndex] = parties.operator;

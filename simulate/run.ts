@@ -63,7 +63,7 @@ export async function play(
     const tenants = tenantsOf(stage, leaseIds, scenario, reporter, rates);
     await closeDeal(stage);
     const books = await openBooks(stage);
-    const wardens = wardensOf(stage, scenario, reporter, () => books.claim());
+    const wardens = wardensOf(stage, scenario, reporter, tenants, () => books.claim());
     let paidCount = 0;
     /** Runs the payment dates that have come, unless they wait for rent. `month` is the last one that is over. */
     const payDates = async (month: number) => {

@@ -1,6 +1,9 @@
 import { encodeBytes32String, id, toUtf8Bytes, hexlify } from "ethers";
 
 import type { FacilityTerms } from "../server/model/types.ts";
+import { AGENT_ROLE_ID, ENFORCER_DELAY_SEC, ENFORCER_ROLE_ID } from "../server/protocol/roles.ts";
+import { encodeAgentRoles } from "../server/protocol/securityAgent.ts";
+import { judgeTerms } from "../server/model/deal/refusals.ts";
 import { DAY_SEC } from "../server/protocol/seconds.ts";
 import { domainOf, structOf } from "../server/protocol/typed.ts";
 import { Gate__factory } from "../types/factories/compliance/Gate__factory.ts";
@@ -18,6 +21,10 @@ import { calendarOf, facilityTermsOf } from "../server/model/dealTerms.ts";
 const YEARS_SEC = 20 * 365 * DAY_SEC;
 /** Longer than any simulation, so that the curves for the hardware's value stay valid. */
 const CURVE_AGE_SEC = YEARS_SEC;
+
+const RECAST = "the purchase runs as a loan, because a purchase can list no rent that follows the market";
+/** Only the issuer's commands refuse these, so their effect can be simulated. */
+const CREATABLE: readonly string[] = ["Deal_LowCallPrices", "Deal_NeedlessAcceptance"];
 
 /** More than any party spends, in any token. */
 export const POCKET_ASSETS = 10n ** 36n;
@@ -38,7 +45,10 @@ export interface Stage extends Scene {
 }
 
 /** Deploys the contracts and registers and bonds the lots, before the deal's first day. */
-export async function setScene(deal: Deal, scenario: Scenario, chain: Chain): Promise<Scene> {
+export async function setScene(written: Deal, scenario: Scenario, chain: Chain): Promise<Scene> {
+  const isRecast = written.ownership === "purchase" && scenario.rents.length > 0;
+  const deal: Deal = isRecast ? { ...written, ownership: "loan" } : written;
+  demandCreatable(deal);
   const { startAt } = calendarOf(deal);
   const parties = partiesOf(deal, chain.signers);
   const addresses = await deploy({
@@ -48,8 +58,9 @@ export async function setScene(deal: Deal, scenario: Scenario, chain: Chain): Pr
     startEpoch: BigInt(startAt / 3600),
   });
   chain.catchUp(startAt - DAY_SEC / 2);
-  const system: System = { chain, addresses, parties, as: speaking(addresses), story: [] };
+  const system: System = { chain, addresses, parties, as: speaking(addresses), story: isRecast ? [RECAST] : [] };
   await admit(system, startAt);
+  await seatAgent(system);
   await addModels(system, deal);
   await publishIndices(system, deal, scenario);
   return {
@@ -58,6 +69,18 @@ export async function setScene(deal: Deal, scenario: Scenario, chain: Chain): Pr
     asset: await openCurrency(system, deal, scenario),
     lotIds: await registerLots(system, deal),
   };
+}
+
+function demandCreatable(deal: Deal): void {
+  const reasons = judgeTerms(deal).flatMap(({ code, facts }) => (CREATABLE.includes(code) ? [] : String(facts["en"])));
+  if (reasons.length > 0)
+    throw new Error(`the factory would refuse ${deal.name}. ${reasons.join(" ")} --paths alone needs no facility.`);
+}
+
+async function seatAgent({ chain, parties, as }: System): Promise<void> {
+  const { authority } = as(parties.admin);
+  await chain.send(() => authority.grantRole(AGENT_ROLE_ID, parties.agent.address, 0));
+  await chain.send(() => authority.grantRole(ENFORCER_ROLE_ID, parties.agent.address, ENFORCER_DELAY_SEC));
 }
 
 /** Creates the deal's facility. Its leases must be open by then, so that it can list them. */
@@ -137,6 +160,8 @@ export async function createFacility(
   const data = creationOf({ deal, terms, addresses, asset, sponsor, raiseUntilAt, listings, facilityNumber });
   await chain.send(() => parties.admin.sendTransaction({ to: addresses.facilities, data }));
   const { facility, classTokens } = (await created()).at(-1)!.args;
+  for (const roleData of encodeAgentRoles(facility))
+    await chain.send(() => parties.admin.sendTransaction({ to: addresses.authority, data: roleData }));
   return { facility, tokens: [...classTokens] };
 }
 

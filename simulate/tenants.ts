@@ -30,6 +30,8 @@ interface Tenancy {
   /** Periods that are invoiced, and that the lessee does not pay. */
   unpaid: Set<number>;
   isDefaulted: boolean;
+  /** From when its first unpaid invoice is a default. */
+  defaultAt?: number;
 }
 
 /** Acts for the lessees, and for the keeper that invoices them. */
@@ -44,6 +46,8 @@ export interface Tenants {
   takeInvoiced(): bigint;
   /** Whether a lease is live or will still begin. */
   isAnyLive(): boolean;
+  /** From when a lot has no lessee, and none is coming. */
+  findIdleAt(lotIndex: number): number;
 }
 
 /** A lessee with more days to pay uses them all. Others pay at once, since their rent counts for the same date anyway. */
@@ -192,11 +196,12 @@ export function tenantsOf(
       .find((parsed) => parsed?.name === "Invoiced");
     const { statement } = event!.args as unknown as { statement: { dueAssets: bigint; slaCreditAssets: bigint } };
     invoiced += statement.dueAssets;
-    const { lessee, dueDays } = deal.leases[one.leaseIndex]!;
+    const { lessee, dueDays, cureDays } = deal.leases[one.leaseIndex]!;
     if (statement.slaCreditAssets > 0n) story.push(`${lessee} gets a credit for downtime`);
     if (statement.dueAssets === 0n) return;
     if (month >= one.stopMonth) {
       if (one.unpaid.size === 0) story.push(`${lessee} stops paying`);
+      one.defaultAt ??= chain.nowAt() + (dueDays + cureDays) * DAY_SEC;
       one.unpaid.add(period);
       return;
     }
@@ -258,5 +263,12 @@ export function tenantsOf(
       return taken;
     },
     isAnyLive: () => tenancies.some((one) => !isOver(one)),
+    findIdleAt(lotIndex) {
+      const one = tenancies.findLast(({ leaseIndex }) => deal.leases[leaseIndex]!.lot === lotIndex);
+      if (one === undefined) return startAt;
+      const { startMonth, months } = deal.leases[one.leaseIndex]!;
+      const isAwaited = [...relets].some(({ lease }) => lease === one.leaseIndex);
+      return one.isDefaulted && !isAwaited ? one.defaultAt! : later(startAt, startMonth + months);
+    },
   };
 }

@@ -5,12 +5,14 @@ import { FACILITY_STATES, TRIGGERS } from "../server/protocol/deal.ts";
 import { DAY_SEC } from "../server/protocol/seconds.ts";
 import { calendarOf } from "../server/model/dealTerms.ts";
 import { startOf } from "../server/model/risk/start.ts";
+import { playAgent } from "./agent.ts";
 import { biddersOf } from "./bidders.ts";
 import type { Standing } from "./books.ts";
 import { callerOf } from "./caller.ts";
 import type { Reporter } from "./reporter.ts";
 import { conductOf, type Scenario } from "./scenario.ts";
 import type { Stage } from "./stage.ts";
+import type { Tenants } from "./tenants.ts";
 
 /** Reports come in batches of three days, so a midnight is certainly Final after so many days. */
 const FINAL_DAYS = 4;
@@ -21,7 +23,13 @@ const OBSERVED_SEC = 28 * DAY_SEC;
  * Runs the keeper's list of duties for a facility. Trying all of it after every batch of reports would be slow, so the
  * whole list runs once a month, and between those runs only the duties that the deal's condition can make due.
  */
-export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter, onClosed?: () => Promise<void>) {
+export function wardensOf(
+  stage: Stage,
+  scenario: Scenario,
+  reporter: Reporter,
+  tenants: Tenants,
+  onClosed?: () => Promise<void>,
+) {
   const { deal, chain, lotIds: lots, facility: address, terms } = stage;
   const { startAt } = calendarOf(deal);
   const caller = callerOf(stage, reporter);
@@ -30,7 +38,9 @@ export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter, 
   const bidders = biddersOf(stage, scenario);
   let standing: Standing | undefined;
   let watchedMonth = -1;
-  const curesAt = startOf(deal).moments.flatMap(({ kind, at }) => (kind === "cure" ? at : []));
+  const start = startOf(deal);
+  const datesAt = start.moments.flatMap(({ kind, at }) => (kind === "date" ? at : []));
+  const curesAt = start.moments.flatMap(({ kind, at }) => (kind === "cure" ? at : []));
   /** When the last date's missed payment is declared. Bids fall each day, so this is the credit report's time. */
   let cureAt: number | undefined;
 
@@ -62,13 +72,16 @@ export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter, 
       await chain.send(async () => await valuation.appraise(address, await pledged()));
   };
 
+  const startAuctions = () => keep(({ name }) => name === "auctions");
+  const agent = playAgent(stage, scenario, start, { tenants, appraise: appraiseIfUncured, onEnforced: startAuctions });
+
   const declareBefore = async (untilAt: number) => {
     if (cureAt === undefined || cureAt >= untilAt || (await stateOf()) === "Enforcement") return;
     if (cureAt > chain.nowAt()) await chain.mineAt(cureAt);
     cureAt = undefined;
     await keep(({ name }) => name === "defaults");
     if ((await stateOf()) !== "Enforcement") return;
-    await keep(({ name }) => name === "auctions");
+    await startAuctions();
     bidders.bid(watchedMonth);
   };
 
@@ -91,8 +104,10 @@ export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter, 
         ({ name, kind }) => isNewMonth || (isTested && kind === "covenant") || (isShort && name === "defaults"),
       );
       await declareBefore(untilAt);
-      if (standing?.seniorAssets !== 0n && (await stateOf()) !== "Enforcement") return;
-      if (!isNewMonth) await keep(({ kind }) => kind === "windUp");
+      await agent.watch(month);
+      const isWindingUp = standing?.seniorAssets === 0n || (await stateOf()) === "Enforcement";
+      if (!isWindingUp && !lots.some((_, index) => tenants.findIdleAt(index) <= chain.nowAt())) return;
+      if (isWindingUp && !isNewMonth) await keep(({ kind }) => kind === "windUp");
       bidders.bid(month);
       await bidders.buy(untilAt);
       await finish();
@@ -118,6 +133,7 @@ export function wardensOf(stage: Stage, scenario: Scenario, reporter: Reporter, 
       cureAt = curesAt.shift();
       if (!left.isShort) cureAt = undefined;
       await keep(({ name }) => name === "ltv");
+      await agent.noteGround(datesAt.shift() ?? chain.nowAt());
     },
   };
 }

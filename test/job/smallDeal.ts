@@ -23,6 +23,7 @@ export const SMALL_DEAL = {
   name: "small",
   title: "Small deal",
   about: "For tests.",
+  ownership: "loan",
   startOn: "2028-01-01",
   lots: [
     // The lot is worth little after a year, so a forced sale makes a loss.
@@ -78,7 +79,7 @@ export const SMALL_DEAL = {
     interestCureDays: 10,
     countries: ["US"],
   },
-  auction: { startBps: 9_000, floorBps: 1_000, days: 30 },
+  auction: { startBps: 9_000, floorBps: 5_000, days: 30 },
   callableMonth: 3,
   anticipatedRepaymentMonth: 8,
   operation: { allocatedBps: 9_000, powerBps: 8_000, itPerGpuE4: 12_300, pueE4: 12_500, cfeBps: 4_000 },
