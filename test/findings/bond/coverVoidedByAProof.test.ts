@@ -74,6 +74,7 @@ async function lost(boards: typeof S) {
   await w.runDate(facility);
   await w.networkHelpers.time.increase(6 * DAY);
   await facility.declareInterestDefault(0);
+  await w.setBook(LOT, 200_000n);
   await facility.startAuction(LOT);
   await w.networkHelpers.time.increase(AUCTION.durationSec);
   await w.asset.mint(w.alice, COVER);

@@ -114,12 +114,16 @@ describe("Finding: a cover paid a lot's cost to a facility that was owed nothing
     await w.coverPaid();
     const lossId = await w.lossId();
     await w.enforceNow();
+    await w.setBook(LOT_1, 300_000n);
+    await w.setBook(w.LOT, 200_000n);
     for (const lotId of [LOT_1, w.LOT]) await facility.startAuction(lotId);
     await w.networkHelpers.time.increase(AUCTION.durationSec);
     await w.asset.mint(buyer, 1_000_000n * unit);
     await w.asset.connect(buyer).approve(facility, 1_000_000n * unit);
     for (const lotId of [LOT_1, w.LOT]) await facility.connect(buyer).buy(lotId, 1_000_000n * unit);
     await expect(bonds.settleLoss(lossId, 9)).to.be.revertedWithCustomError(bonds, "Bonds_LossOpen");
+    // The lease's invoices were behind, so the close waits a year for them.
+    await w.networkHelpers.time.increase(365 * 86_400);
     await w.runDate(facility);
     await facility.close();
     const lostAssets = await facility.seniorLossAssets();

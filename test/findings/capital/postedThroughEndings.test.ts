@@ -7,6 +7,7 @@ import { dealTemplate } from "../../../server/model/deal/template.ts";
 import { signPaidOrder } from "../../../server/protocol/order.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
 import { MockCoin__factory } from "../../../types/factories/mocks/MockCoin__factory.ts";
+import { seatAgent } from "../../contracts/agentSeat.ts";
 import { accepted } from "../../contracts/dealFileWorld.ts";
 import { DAY } from "../../contracts/facilityWorld.ts";
 import { LOAN, twoDealsWorld, type TwoDealsWorld } from "../facility/twoDealsWorld.ts";
@@ -107,7 +108,7 @@ function endings(decimalCount: number): void {
     await w.registry.revokeAttestation(1, 1);
     await w.pass(7);
     await loan.facility.declareCoverage(1, (Math.floor((await w.time.latest()) / DAY) - 2) * DAY);
-    await loan.facility.connect(w.operator).releaseLost(1, MaxUint256);
+    await (await seatAgent(w, loan.facility, w.operator)).call("releaseLost", 1, MaxUint256);
     await w.registry.connect(w.operator).retireLot(1);
     expect(await w.pass(1)).not.to.include("flag");
     await w.months(4, 6);
@@ -124,7 +125,7 @@ function endings(decimalCount: number): void {
 
   it("a default, a sale and the close", async () => {
     for (let count = 0; count < 12 && (await loan.facility.state()) !== 5n; count++) await w.pass(30);
-    while ((await loan.facility.auctionPriceAssets(1)) > 6_500_000n * w.unit) await w.time.increase(DAY);
+    await w.time.increase(30 * DAY);
     await w.asset.connect(w.bob).approve(loan.facility, MaxUint256);
     await loan.facility.connect(w.bob).buy(1, MaxUint256);
     await w.pass(35);

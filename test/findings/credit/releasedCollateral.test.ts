@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { capitalFixture } from "../../contracts/capitalFixture.ts";
-import { DAY, R, UNIT } from "../../contracts/capitalStage.ts";
+import { R, UNIT } from "../../contracts/capitalStage.ts";
+import { repayInEnforcement } from "./enforcedLoan.ts";
 
 // A class's exit value must not exceed what it will really be paid. A released lot returns to its operator for nothing,
 // so once the residual class has its principal back, the lots that are still pledged add nothing to its price.
@@ -8,13 +9,8 @@ import { DAY, R, UNIT } from "../../contracts/capitalStage.ts";
 describe("Finding: a loan on the residual class of a facility whose lots go back to their operator", () => {
   it("leaves the lenders whole once the lots are released", async () => {
     const w = await capitalFixture();
-    const { markets, residual, leases, deal1, dave, mallory, networkHelpers } = w;
-    const exit = { minPeriodCount: 0n, noticeSec: 0n, renewalPeriodCount: 0n, renewalRentBps: 0n };
-    await w.openLease(1n, mallory, { exit: { ...exit, terminationFeeAssets: 0n, purchaseAssets: 1_020_000n * UNIT } });
-    await networkHelpers.time.increase(2 * DAY);
-    await leases.connect(mallory).purchase(await leases.leaseOf(1n));
-    await networkHelpers.time.increaseTo(await deal1.facility.nextPaymentAt());
-    await deal1.facility.distribute();
+    const { markets, residual, deal1, dave } = w;
+    await repayInEnforcement(w, [1n], 350_000n * UNIT);
     expect(await deal1.facility.outstandingAssets(R), "principal of the residual class").to.equal(0n);
     for (let day = 0; day < 2; ++day) await w.reprice(200);
 
@@ -24,7 +20,7 @@ describe("Finding: a loan on the residual class of a facility whose lots go back
     // If no loan is possible, nobody lends against lots that will go to the operator.
     if (borrowed > 0n) await own.borrow(residual.params, (borrowed * 9n) / 10n, 0, dave, dave).catch(() => undefined);
     await deal1.facility.release(2);
-    await w.valuation.appraise(deal1.facility, [1n]);
+    await w.valuation.appraise(deal1.facility, []);
     const debt = (await markets.market(residual.id)).totalBorrowAssets;
     const income = await markets.claimableIncome(residual.params, dave);
     const worth = (await w.valuation.classValue(deal1.facility, R)).exitAssets;

@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { capitalFixture } from "../../contracts/capitalFixture.ts";
-import { A, DAY, UNIT } from "../../contracts/capitalStage.ts";
+import { A, DAY } from "../../contracts/capitalStage.ts";
+import { repayInEnforcement } from "./enforcedLoan.ts";
 
 // Once a class is repaid, lenders must get their money from the repayment of the borrower's collateral, even if the
 // borrower never acts. A repaid class once had no price, and without a price only the borrower could use that money.
@@ -8,18 +9,8 @@ import { A, DAY, UNIT } from "../../contracts/capitalStage.ts";
 describe("Findings: a loan on a class that was repaid", () => {
   it("is repaid out of its collateral's income by anyone, and the lenders can leave", async () => {
     const w = await capitalFixture();
-    const { markets, senior, leases, valuation, deal1, alice, bob, erin, mallory, networkHelpers } = w;
-    const exit = { minPeriodCount: 0n, noticeSec: 0n, renewalPeriodCount: 0n, renewalRentBps: 0n };
-    for (const [lotId, purchaseAssets] of [
-      [1n, 750_000n * UNIT],
-      [2n, 500_000n * UNIT],
-    ] as const) {
-      await w.openLease(lotId, mallory, { exit: { ...exit, terminationFeeAssets: 0n, purchaseAssets } });
-    }
-    await networkHelpers.time.increase(2 * DAY);
-    for (const lotId of [1n, 2n]) await leases.connect(mallory).purchase(await leases.leaseOf(lotId));
-    await networkHelpers.time.increaseTo(await deal1.facility.nextPaymentAt());
-    await deal1.facility.distribute();
+    const { markets, senior, valuation, deal1, alice, bob, erin, networkHelpers } = w;
+    await repayInEnforcement(w, [1n, 2n]);
     expect(await deal1.facility.outstandingAssets(A)).to.equal(0n);
     for (let day = 0; day < 2; ++day) {
       await networkHelpers.time.increase(DAY);

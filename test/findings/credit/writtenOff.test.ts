@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { capitalFixture } from "../../contracts/capitalFixture.ts";
 import { DAY, UNIT } from "../../contracts/capitalStage.ts";
+import { repayInEnforcement } from "./enforcedLoan.ts";
 
 // No debt may be written off while the borrower's collateral has earned enough to pay it. A liquidation once wrote the
 // debt off and left the borrower the principal that the class had repaid.
@@ -8,15 +9,8 @@ import { DAY, UNIT } from "../../contracts/capitalStage.ts";
 describe("Findings: a debt written off beside the income of its collateral", () => {
   it("after a large repayment of the class, the lenders lose nothing to a borrower whose income covers the debt", async () => {
     const w = await capitalFixture();
-    const { markets, senior, leases, deal1, alice, erin, mallory, networkHelpers } = w;
-    const exit = { minPeriodCount: 0n, noticeSec: 0n, renewalPeriodCount: 0n, renewalRentBps: 0n };
-    const leaseId = await w.openLease(2n, mallory, {
-      exit: { ...exit, terminationFeeAssets: 0n, purchaseAssets: 550_000n * UNIT },
-    });
-    await networkHelpers.time.increase(2 * DAY);
-    await leases.connect(mallory).purchase(leaseId);
-    await networkHelpers.time.increaseTo(await deal1.facility.nextPaymentAt());
-    await deal1.facility.distribute(); // the price of the lot repays most of the class
+    const { markets, senior, alice, erin, networkHelpers } = w;
+    await repayInEnforcement(w, [2n], 80_000n * UNIT); // that repays most of the class
     const keep = async () => {
       await w.fixYesterday(200);
       await w.appraise();

@@ -1,7 +1,8 @@
 import { expect } from "chai";
 import { ORDER_STATUSES } from "../../../server/schemas/exchange.ts";
 import { capitalFixture } from "../../contracts/capitalFixture.ts";
-import { A, DAY, UNIT } from "../../contracts/capitalStage.ts";
+import { A, UNIT } from "../../contracts/capitalStage.ts";
+import { repayInEnforcement } from "../credit/enforcedLoan.ts";
 
 // Orders once ignored principal, so a seller could take a repayment and then fill a buy order at its old price. A buy
 // order is bound to the principal repaid when it was signed, and is refused once more was repaid.
@@ -11,23 +12,13 @@ const SHARES = 100_000n * UNIT;
 describe("Findings: an order to buy that was signed before its class was repaid", () => {
   it("does not pay the seller a second time", async () => {
     const w = await capitalFixture();
-    const { leases, valuation, exchange, deal1, asset, bob, carol, mallory, networkHelpers } = w;
+    const { valuation, exchange, deal1, asset, bob, carol } = w;
     const token = deal1.tokens[A]!;
-    const exit = { minPeriodCount: 0n, noticeSec: 0n, renewalPeriodCount: 0n, renewalRentBps: 0n };
-    for (const [lotId, purchaseAssets] of [
-      [1n, 750_000n * UNIT],
-      [2n, 500_000n * UNIT],
-    ] as const) {
-      await w.openLease(lotId, mallory, { exit: { ...exit, terminationFeeAssets: 0n, purchaseAssets } });
-    }
     await asset.connect(carol).approve(exchange, 2n ** 200n);
     await token.connect(bob).approve(exchange, 2n ** 200n);
     const bid = await w.order(carol, token, { shares: SHARES, assets: (SHARES * 99n) / 100n, isSell: false });
 
-    await networkHelpers.time.increase(2 * DAY);
-    for (const lotId of [1n, 2n]) await leases.connect(mallory).purchase(await leases.leaseOf(lotId));
-    await networkHelpers.time.increaseTo(await deal1.facility.nextPaymentAt());
-    await deal1.facility.distribute();
+    await repayInEnforcement(w, [1n, 2n]);
     expect(await deal1.facility.outstandingAssets(A)).to.equal(0n);
 
     const had = await asset.balanceOf(carol);

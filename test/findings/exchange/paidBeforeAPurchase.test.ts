@@ -1,7 +1,9 @@
 import { expect } from "chai";
 import type { ClassToken } from "../../../types/facility/ClassToken.ts";
 import { capitalFixture } from "../../contracts/capitalFixture.ts";
+import { seatAgent } from "../../contracts/agentSeat.ts";
 import { A, DAY, HOUR, UNIT } from "../../contracts/capitalStage.ts";
+import { sellInEnforcement } from "../credit/enforcedLoan.ts";
 
 // Whoever buys shares in its own transaction could limit the price, but not what the class had paid out before it.
 
@@ -12,17 +14,9 @@ const paidRayOf = async (token: ClassToken) =>
 describe("Findings: a class that pays between a buyer's look and its transaction", () => {
   it("does not pay the maker of a sell order twice", async () => {
     const w = await capitalFixture();
-    const { leases, valuation, exchange, deal1, bob, carol, mallory, networkHelpers } = w;
+    const { valuation, exchange, deal1, bob, carol } = w;
     const token = deal1.tokens[A]!;
-    const exit = { minPeriodCount: 0n, noticeSec: 0n, renewalPeriodCount: 0n, renewalRentBps: 0n };
-    for (const [lotId, purchaseAssets] of [
-      [1n, 750_000n * UNIT],
-      [2n, 500_000n * UNIT],
-    ] as const)
-      await w.openLease(lotId, mallory, { exit: { ...exit, terminationFeeAssets: 0n, purchaseAssets } });
-    await networkHelpers.time.increase(2 * DAY);
-    for (const lotId of [1n, 2n]) await leases.connect(mallory).purchase(await leases.leaseOf(lotId));
-    await networkHelpers.time.increaseTo(await deal1.facility.nextPaymentAt());
+    await sellInEnforcement(w, [1n, 2n]);
     await w.fixYesterday(200);
     await w.appraise();
     const price = 99_000n * UNIT;
@@ -57,7 +51,11 @@ describe("Findings: a class that pays between a buyer's look and its transaction
     await time.increase(6 * DAY);
     await facility.declareInterestDefault(A);
     await facility.startAuction(3);
-    await time.increase(8 * DAY);
+    const seat = await seatAgent(w, facility, w.servicer);
+    for (const floor of [350_000n, 250_000n])
+      await seat.call("offerLot", 3, floor * UNIT).then(() => time.increase(30 * DAY));
+    while ((await facility.nextPaymentAt()) <= (await time.latest())) await facility.distribute();
+    await w.fixYesterday(200);
     await facility.connect(dave).buy(3, 250_000n * UNIT);
     w.lotIds[1]!.length = 0;
     await w.refresh();

@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import { AbiCoder, concat, getCreate2Address, getCreateAddress, id, keccak256 } from "ethers";
 import { facilitiesOf } from "../../../server/exit/places.ts";
-import { DAY } from "../../contracts/facilityWorld.ts";
+import { DAY, NO_DEBT_TERMS, NO_TERMS } from "../../contracts/facilityWorld.ts";
 import { MODEL } from "../../contracts/reports.ts";
-import { PURCHASE, keptWorld } from "./coreWorld.ts";
+import { PURCHASE, keptWorld, readCreation } from "./coreWorld.ts";
 
 // The leases ask a facility before it becomes a payee, but cannot ask an address without code. The prices, fees and rent
 // of a lease that was assigned there beforehand once counted as the facility's own.
@@ -24,13 +24,14 @@ async function plantingWorld() {
     await w.own.passLot(lotId, to);
     await w.leases.connect(w.operator).assign(await w.leases.leaseCount(), to);
   };
-  const dates = { raiseUntilAt: w.startAt + 30 * DAY, firstPaymentAt: w.startAt + 60 * DAY };
+  const { settings } = await readCreation(w);
+  const sendCreation = () => w.facilities.createWithOwnership(settings, NO_TERMS, NO_DEBT_TERMS, false, w.bob);
   const create = async () => {
-    const { blockNumber } = await w.facilities.create({ ...w.settings, ...dates, leases: w.leases });
+    const { blockNumber } = await sendCreation();
     const [created] = await w.facilities.queryFilter(w.facilities.filters.FacilityCreated(), blockNumber!);
     return created!.args.facility;
   };
-  return { ...w, provider, from, ahead, plant, create };
+  return { ...w, provider, from, ahead, plant, sendCreation, create };
 }
 
 describe("Finding: a lease was assigned to a facility before its creation", () => {
@@ -63,8 +64,7 @@ describe("Finding: a lease was assigned to a facility before its creation", () =
     await w.open({ ...w.termsOf(0, w.operator.address), lotId: String(lotId), startAt: String(w.startAt + 30 * DAY) });
     await w.own.passLot(lotId, spoiled!);
     await w.leases.connect(w.operator).assign(leaseId, spoiled!);
-    const dates = { raiseUntilAt: w.startAt + 30 * DAY, firstPaymentAt: w.startAt + 60 * DAY };
-    for (let i = 0; i < 2; i++) await w.facilities.create({ ...w.settings, ...dates, leases: w.leases });
+    for (let i = 0; i < 2; i++) await w.sendCreation();
     await w.provider.send("evm_mine", [timestamp + 99]);
     await w.provider.send("evm_setAutomine", [true]);
     expect(await w.leases.payeeOf(leaseId)).to.equal(spoiled!);
@@ -73,7 +73,7 @@ describe("Finding: a lease was assigned to a facility before its creation", () =
 
   it("changes neither the payoff nor the equity's price by a price that will return", async () => {
     const w = await keptWorld(
-      { ...PURCHASE, callableMonth: 1 },
+      { ...PURCHASE, callableMonth: 1, callPricesBps: [0] },
       async ({ facilities, own, leases, operator, termsOf, open }) => {
         const from = facilities.target as string;
         const future = getCreateAddress({ from, nonce: await operator.provider!.getTransactionCount(from) });

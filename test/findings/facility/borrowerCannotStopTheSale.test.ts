@@ -10,7 +10,7 @@ import { EXAMPLE_LOAN, keptWorld } from "./coreWorld.ts";
 
 describe("Finding: a borrower in enforcement had no command to stop the sale", () => {
   for (const callableMonth of [3, undefined])
-    it(`repays a loan ${callableMonth ? "with" : "without"} a call date, and frees its lot`, async () => {
+    it(`repays a loan ${callableMonth ? "with" : "without"} a call date, and frees its lot; the fee that is due stays a risk`, async () => {
       const w = await keptWorld(JSON.parse(JSON.stringify({ ...EXAMPLE_LOAN, callableMonth })) as object);
       const { facility, operator } = w;
       await w.punctual(0, 3);
@@ -33,7 +33,8 @@ describe("Finding: a borrower in enforcement had no command to stop the sale", (
         await w.pass(10);
       }
       expect(await facility.owedAssets(0)).to.equal(0n);
-      expect((await facility.fees()).map(({ dueAssets }) => dueAssets)).to.deep.equal([0n, 0n]);
+      // The price has no fees, and an enforced facility has no cash for them.
+      expect((await facility.fees()).map(({ dueAssets }) => w.whole(dueAssets))).to.deep.equal([2_499, 0]);
       expect(await w.registry.lienHolder(1)).to.equal(ZeroAddress);
       expect((await w.registry.lot(1)).operator).to.equal(operator.address);
     });

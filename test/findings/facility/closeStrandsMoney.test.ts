@@ -19,11 +19,9 @@ import { DAY } from "../../contracts/facilityWorld.ts";
 
 describe("Finding: a facility was closed with a loss over money that was its own", () => {
   /** Both lots go for 250,000 together, and the dates that have come are run. */
-  const sell = async ({ facility, networkHelpers, alice }: EnforcementWorld) => {
-    for (let round = 0; round < 2; round++) {
-      for (const lotId of [LOT_1, LOT_2]) await facility.startAuction(lotId);
-      await networkHelpers.time.increase(7 * DAY);
-    }
+  const sell = async ({ facility, networkHelpers, alice, setBook }: EnforcementWorld) => {
+    for (const lotId of [LOT_1, LOT_2]) await setBook(lotId, 125_000n).then(() => facility.startAuction(lotId));
+    await networkHelpers.time.increase(30 * DAY);
     for (const lotId of [LOT_1, LOT_2]) await facility.connect(alice).buy(lotId, 2n ** 100n);
   };
   /** Runs the dates that have come, and closes the facility if it may be closed. */

@@ -1,4 +1,5 @@
 import { expect } from "chai";
+import { seatAgent } from "../../contracts/agentSeat.ts";
 import { accepted } from "../../contracts/dealFileWorld.ts";
 import { PURCHASE, keptWorld } from "./coreWorld.ts";
 
@@ -10,7 +11,7 @@ describe("Finding: after a casualty, an early close moved the operating fee to t
     const w = await keptWorld(PURCHASE);
     await w.punctual(0, 12);
     await w.goDark();
-    await w.facility.connect(w.operator).releaseLost(1, 10_000_000n * w.unit);
+    await (await seatAgent(w, w.facility, w.carol)).call("releaseLost", 1, 10_000_000n * w.unit);
     await w.punctual(12);
     const finish = async () => {
       await w.punctual(13, 36);

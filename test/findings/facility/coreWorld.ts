@@ -123,3 +123,12 @@ export async function keptWorld(file: object, prelude?: Prelude) {
   const earned = async () => w.whole(await facility.claimableAssets(w.operator));
   return { ...w, contracts, startAt, turn, pass, untilEnforced, goDark, earned };
 }
+
+/** The arguments that created the deal, with a raise that ends tomorrow. */
+export async function readCreation({ facilities, time }: Awaited<ReturnType<typeof keptWorld>>) {
+  const [created] = await facilities.queryFilter(facilities.filters.FacilityCreated());
+  const { data } = await created!.getTransaction();
+  const args = facilities.interface.decodeFunctionData("createWithOwnership", data);
+  const [settings, terms, debtTerms] = args.toArray(true) as [unknown[], unknown[], never];
+  return { settings: settings.with(6, (await time.latest()) + DAY) as never, terms, debtTerms };
+}

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { A, LOT_1, LOT_2, R, enforcementWorld } from "../../contracts/enforcementWorld.ts";
+import { A, COST_1, COST_2, LOT_1, LOT_2, R, enforcementWorld } from "../../contracts/enforcementWorld.ts";
 import { DAY, USD, at } from "../../contracts/facilityWorld.ts";
 
 // Money that comes after a sale must end where it would have ended before it. It once went to the residual class,
@@ -25,6 +25,7 @@ async function sold(startBps: number) {
   await w.networkHelpers.time.increase(6 * DAY);
   await facility.declareInterestDefault(A);
   for (const lotId of w.lotIds) {
+    await w.setBook(lotId, ((lotId === LOT_1 ? COST_1 : COST_2) * BigInt(startBps)) / 10_000n);
     await facility.startAuction(lotId);
     await facility.connect(w.carol).buy(lotId, 750_000n * USD);
   }

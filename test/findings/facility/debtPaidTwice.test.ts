@@ -8,9 +8,7 @@ describe("Finding: cash that was about to repay the seniors was not set off in a
     const { registry, sponsor, asset, carol, bob: operator } = w;
     await registry.connect(sponsor).passLot(LOT_1, operator);
     const auction = { ...w.dealSettings.auction, startBps: 10_000 };
-    const f = await w.subscribed(
-      await w.createdWith({ listings: [{ lotId: LOT_1, leaseId: 0n }] }, { auction, raiseUntilAt: at("2027-01-10") }),
-    );
+    const f = await w.subscribed(await w.createdWith({}, { auction, raiseUntilAt: at("2027-01-10") }));
     await f.startFunding();
     await registry.connect(operator).offerLien(LOT_1, f);
     await f.connect(sponsor).draw(LOT_1, 600_000n * USD);

@@ -35,6 +35,7 @@ async function enforced(isLet: boolean) {
   await w.runDate(f);
   await w.networkHelpers.time.increase(6 * DAY);
   await f.declareInterestDefault(A);
+  await w.depreciate();
   return { ...w, f, leaseId };
 }
 
@@ -60,7 +61,7 @@ describe("Finding: a lot's buyer paid for money that had left the lease", () => 
     const startAssets = 600_000n * USD + rentAssets;
     await expect(f.startAuction(LOT_1))
       .to.emit(f, "AuctionStarted")
-      .withArgs(LOT_1, startAssets, 300_000n * USD);
+      .withArgs(LOT_1, startAssets, 300_000n * USD + rentAssets);
     await expect(f.connect(carol).buySeen(LOT_1, startAssets, false, seenHash)).to.emit(f, "LotSold");
   });
 });

@@ -101,7 +101,7 @@ describe("Finding: cash of a facility that was not where it counted", () => {
   });
 
   it("lots went back to the sponsor for nothing while the residual class was not repaid", async () => {
-    w = await createWorld({ termMonthCount: 1, change: trapOn({}), withoutTerms: true });
+    w = await createWorld({ termMonthCount: 1, change: trapOn({}) });
     await w.perform();
     await w.pay(800_000n * w.unit);
     const owed = await w.facility.outstandingAssets(RESIDUAL_CLASS);
@@ -119,7 +119,8 @@ describe("Finding: cash of a facility that was not where it counted", () => {
     await w.facility.connect(w.alice).buy(LOT, 1_250_000n * w.unit); // its book value
     await w.facility.close();
     const residual = await w.facility.unclaimedAssets(await w.residual.getAddress());
-    expect(residual - before).to.equal(1_250_000n * w.unit);
+    // The rest of the price is the operator's recourse.
+    expect(residual - before).to.equal(owed);
     expect(await w.residual.lossPerShareRay()).to.equal(0);
   });
 

@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { MaxUint256 } from "ethers";
 import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
+import { seatAgent } from "../../contracts/agentSeat.ts";
 import { TEMPLATE, dealWorld } from "../../contracts/dealFileWorld.ts";
 import { DAY } from "../../contracts/facilityWorld.ts";
 
@@ -10,15 +11,18 @@ const lotOf = (percent: number) => ({ ...TEMPLATE.lots[0], gpus: 2 * percent, co
 
 async function poolOf(...percents: number[]) {
   const w = await dealWorld({ ...TEMPLATE, lots: percents.map(lotOf) });
+  const seat = await seatAgent(w, w.facility, w.carol);
   await w.punctual(0, 3);
-  /** Feigns the loss of a lot, and says what it cost. */
+  /** Feigns the loss of a lot, which the agent settles, and says what it cost. */
   const lose = async (lotId: number) => {
     const dayAt = Math.floor((await w.time.latest()) / DAY) * DAY;
     const meter = emptyMeter((await w.registry.lot(lotId)).gpuCount);
     for (let day = 0; day < 7; day++) await w.meters.record(lotId, (dayAt - day * DAY) / 3600 - 1, meter);
     await w.facility.declareCoverage(lotId, dayAt);
+    const { dueAt, send } = await seat.schedule("releaseLost", lotId, MaxUint256);
+    await w.until(dueAt);
     const [before, debt] = [await w.facility.principalAssets(), await w.facility.netDebtAssets()];
-    await w.facility.connect(w.operator).releaseLost(lotId, MaxUint256);
+    await send();
     const price = (await w.facility.principalAssets()) - before;
     return price === debt ? "net debt" : price === (await w.valuation.bookAssets(lotId)) ? "book value" : price;
   };

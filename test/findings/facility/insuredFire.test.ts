@@ -1,5 +1,6 @@
 import { expect } from "chai";
 import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
+import { seatAgent } from "../../contracts/agentSeat.ts";
 import { COVERAGE, DAY } from "../../contracts/facilityWorld.ts";
 import { TEMPLATE, accepted, dealWorld } from "../../contracts/dealFileWorld.ts";
 
@@ -18,8 +19,9 @@ describe("Finding: a small lot that burnt, insured in full, put the whole deal i
     };
     await w.punctual(0, 6);
     await facility.declareCoverage(2, await silence());
+    const seat = await seatAgent(w, facility, w.carol);
+    await seat.call("releaseLost", 2, 312_500n * w.unit);
     const bookValue = w.whole(await w.valuation.bookAssets(2));
-    await facility.connect(w.operator).releaseLost(2, 312_500n * w.unit);
     await w.punctual(6, 11);
     await silence();
     await accepted(facility.declareAmortisation(COVERAGE, 2));

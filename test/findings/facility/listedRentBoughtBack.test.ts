@@ -55,6 +55,7 @@ async function residualGets(move: "honest" | "late and bought", renewalPeriodCou
     if (!isLate) continue;
     await w.networkHelpers.time.increase(6 * DAY);
     await f.connect(sponsor).declareMaturityDefault(B);
+    await w.depreciate();
     await f.connect(sponsor).startAuction(LOT_1);
     await f.connect(sponsor).buy(LOT_1, 2_040_000n * USD);
     expect(await f.recourseAssets()).to.be.closeTo(600_000n * USD, 100n * USD);

@@ -61,9 +61,10 @@ describe("Finding: a defaulted month counted in the damages and as listed rent",
     await w.networkHelpers.time.increase(2 * DAY + 60);
     await w.leases.declareDefault(w.leaseId, 0);
     await w.f.startAuction(LOT_1);
-    await w.networkHelpers.time.increase(7 * DAY);
-    await w.f.connect(w.bob).buy(LOT_1, 300_000n * USD);
+    await w.networkHelpers.time.increase(30 * DAY);
+    const priceAssets = await w.f.auctionPriceAssets(LOT_1);
+    await w.f.connect(w.bob).buy(LOT_1, priceAssets);
     await settle(w, w.leaseId, 2n);
-    expect(300_000n * USD - (await w.f.recourseAssets())).to.equal((await w.leases.receivable(w.leaseId, 2)).assets);
+    expect(priceAssets - (await w.f.recourseAssets())).to.equal((await w.leases.receivable(w.leaseId, 2)).assets);
   });
 });

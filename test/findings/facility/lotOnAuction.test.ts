@@ -15,14 +15,16 @@ describe("A loan's lot on auction", function () {
     loan = await w.raise(LOAN, [1n]);
     await loan.perform();
     while ((await loan.facility.state()) !== 5n) await w.turnAt((await w.time.latest()) + 30 * DAY);
-    await w.turnAt((await w.time.latest()) + 2 * DAY);
+    // The keeper starts the first auction, and then the second, which falls below book value.
+    for (const days of [2, 31]) await w.turnAt((await w.time.latest()) + days * DAY);
   });
 
   const BID = "operator buy --lot 1 --max-price 6500000";
   /** Alice's timer runs for the first time, while the price is above her limit. */
   const begin = async () => expect((await w.run(w.alice, BID)).text).to.contain("Operator_PriceAbove");
   const fall = async () => {
-    while ((await loan.facility.auctionPriceAssets(1)) > 6_490_000n * w.unit) await w.time.increase(DAY);
+    await w.time.increase(30 * DAY);
+    expect(await loan.facility.auctionPriceAssets(1)).to.be.below(6_490_000n * w.unit);
   };
   const attest = (evidenceClass: number, untilAt = 2 ** 40) => w.registry.attest(1, evidenceClass, untilAt, id("new"));
   // The chain is reset after each test, and the home folder must be too.
@@ -115,14 +117,13 @@ describe("A loan's lot on auction", function () {
     expect((await w.registry.lot(1)).operator).to.equal(w.alice.address);
   });
 
-  it("stays a risk: a custodian is warned that it pays the loan off although a bidder has bought the lot", async () => {
-    const { calls, batch } = await w.save(w.operator.address, `workout pay-off --facility ${loan.address}`);
-    expect(batch).to.contain("custodian sends each step by itself").and.contain("only if all steps before it");
+  it("is bought before a custodian's payoff, which then takes no money", async () => {
+    const { calls } = await w.save(w.operator.address, `workout pay-off --facility ${loan.address}`);
     const had = await loan.cashOf(w.operator);
-    for (const [place, { to, data }] of calls.entries()) {
-      if (place === 1) await w.done(w.stranger, "operator buy --lot 1");
-      expect(await accepted(w.operator.sendTransaction({ to, data }))).to.equal(true);
-    }
-    expect(had - (await loan.cashOf(w.operator))).to.be.above(6_000_000);
+    await w.done(w.stranger, "operator buy --lot 1");
+    for (const { to, data } of calls.slice(0, -1)) await w.operator.sendTransaction({ to, data });
+    const { to, data } = calls.at(-1)!;
+    expect(await accepted(w.operator.sendTransaction({ to, data }))).to.equal(false);
+    expect(await loan.cashOf(w.operator)).to.equal(had);
   });
 });

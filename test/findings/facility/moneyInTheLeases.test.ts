@@ -2,22 +2,31 @@ import { expect } from "chai";
 import { BrowserProvider } from "ethers";
 import { facilityWarden } from "../../../server/keeper/warden.ts";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
-import { A, AUCTION, LOT_1, LOT_2, RENT, enforcementWorld, openLease } from "../../contracts/enforcementWorld.ts";
+import {
+  A,
+  AUCTION,
+  LOT_1,
+  LOT_2,
+  RENT,
+  enforcementWorld,
+  listLease,
+  openLease,
+} from "../../contracts/enforcementWorld.ts";
 import { DAY, USD, at } from "../../contracts/facilityWorld.ts";
 
 // Money that waits in the leases is the facility's, or goes with the lot. Every rule must count it.
 
-describe("Finding: a price that the leases held was no cash", () => {
+describe("Finding: a price that waited in the leases was no cash", () => {
   /** The first date has missed its interest. The first lot's lessee can buy it for more than all classes are owed. */
   const missed = async () => {
-    const w = await enforcementWorld();
+    const base = await enforcementWorld();
     const exit = { ...NO_CLAUSES.exit, purchaseAssets: 1_100_000n * USD };
-    const leaseId = await openLease(w, w.bob, { payee: w.sponsor.address, exit });
+    const w = await listLease(base, base.bob, { exit });
     await w.asset.mint(w.bob, exit.purchaseAssets);
     await w.perform();
     await w.runDate(w.facility);
     await w.networkHelpers.time.increase(6 * DAY);
-    const purchase = () => expect(w.leases.connect(w.bob).purchase(leaseId)).to.emit(w.leases, "PriceHeld");
+    const purchase = () => w.leases.connect(w.bob).purchase(w.leaseId);
     return { ...w, purchase };
   };
 
@@ -33,13 +42,13 @@ describe("Finding: a price that the leases held was no cash", () => {
     await facility.startAuction(LOT_2);
     await purchase();
     await expect(facility.collect()).to.emit(facility, "OffersVoided");
-    await expect(facility.connect(alice).buy(LOT_2, 400_000n * USD)).to.be.revertedWithCustomError(
+    await expect(facility.connect(alice).buy(LOT_2, 500_000n * USD)).to.be.revertedWithCustomError(
       facility,
       "Facility_ClassesCovered",
     );
   });
 
-  it("is voided by the keeper, although there is nothing to collect", async () => {
+  it("is voided by the keeper", async () => {
     const { facility, purchase, networkHelpers, ethers } = await missed();
     await facility.declareInterestDefault(A);
     await facility.startAuction(LOT_2);
@@ -67,7 +76,7 @@ describe("Finding: a price that the leases held was no cash", () => {
     await facility.declareInterestDefault(A);
     await facility.startAuction(LOT_2);
     await purchase();
-    await expect(facility.connect(alice).buy(LOT_2, 400_000n * USD)).to.emit(facility, "LotSold");
+    await expect(facility.connect(alice).buy(LOT_2, 500_000n * USD)).to.emit(facility, "LotSold");
   });
 });
 
@@ -85,6 +94,7 @@ describe("Finding: an auction's buyer got the rent that waited in a listed lease
     await w.runDate(facility);
     await w.networkHelpers.time.increase(6 * DAY);
     await facility.declareInterestDefault(A);
+    await w.depreciate();
     return { ...w, facility, leaseId };
   };
 
@@ -92,18 +102,18 @@ describe("Finding: an auction's buyer got the rent that waited in a listed lease
     const { facility } = await enforced();
     await expect(facility.startAuction(LOT_1))
       .to.emit(facility, "AuctionStarted")
-      .withArgs(LOT_1, 600_000n * USD + 12n * RENT, 300_000n * USD);
+      .withArgs(LOT_1, 600_000n * USD + 12n * RENT, 300_000n * USD + 12n * RENT);
   });
 
-  it("counts prepaid rent once, and delays neither the floor nor the next auction by it", async () => {
+  it("counts prepaid rent once, in the start and in the floor", async () => {
     const { facility, leases, bob, leaseId, networkHelpers } = await enforced();
     await leases.connect(bob).prepay(leaseId, 240_000n * USD);
     await facility.startAuction(LOT_1);
     expect(await facility.auctionPriceAssets(LOT_1)).to.equal(840_000n * USD);
     await networkHelpers.time.increase(AUCTION.durationSec);
-    expect(await facility.auctionPriceAssets(LOT_1)).to.equal(300_000n * USD);
+    expect(await facility.auctionPriceAssets(LOT_1)).to.equal(540_000n * USD);
     await expect(facility.startAuction(LOT_1))
       .to.emit(facility, "AuctionStarted")
-      .withArgs(LOT_1, 300_000n * USD, 150_000n * USD);
+      .withArgs(LOT_1, 540_000n * USD, 540_000n * USD);
   });
 });

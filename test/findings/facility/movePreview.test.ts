@@ -10,7 +10,6 @@ import type { CommandWorld } from "./commandWorld.ts";
 
 const BREACH = /Warning: the successor would break a covenant\. (.*)/g;
 const FREE = { minCoverageBps: 0, countries: ["US", "GB"] };
-const PURCHASE = { ...LOAN, ownership: "purchase" };
 
 const figureIn = (text: string, pattern: RegExp) => Number(pattern.exec(text)![1]!.replaceAll(",", ""));
 const cashIn = (text: string) => figureIn(text, /pays ([\d,.]+) of its cash/);
@@ -20,6 +19,8 @@ const breachesIn = (text: string) => [...new Set([...text.matchAll(BREACH)].map(
 for (const isOlder of [false, true])
   describe(`The preview of exit move, on contracts of ${isOlder ? "0.9.0" : "today"}`, function () {
     this.timeout(600_000);
+    // Version 0.9.0 has no tables of call prices, and today a callable purchase needs one.
+    const asPurchase = { ownership: "purchase", ...(!isOlder && { callPricesBps: [0] }) };
     let w: CommandWorld;
     let lotIds: bigint[];
     const { stateOf, move, breach, successorOf } = withAmendmentStage(
@@ -77,9 +78,9 @@ for (const isOlder of [false, true])
       });
 
       it("to the investors of a purchase", async () => {
-        const old = await breach(PURCHASE, 6);
+        const old = await breach({ ...LOAN, ...asPurchase }, 6);
         await old.tokens[1]!.connect(w.bob).claim(w.bob);
-        const { text } = await moveTo(old, await successorOf(6, 5_858_000, { ownership: "purchase" }));
+        const { text } = await moveTo(old, await successorOf(6, 5_858_000, asPurchase));
         expect(text).to.contain("to the holders of its equity: reserve 308,750.00");
         expect(cashIn(text)).to.be.closeTo(await readPaidCash(old, [w.bob]), 0.01);
       });
@@ -88,7 +89,7 @@ for (const isOlder of [false, true])
         const old = await breach(LOAN, 6);
         const equity = old.tokens[1]!.connect(w.operator);
         await equity.transfer(w.bob, (await equity.totalSupply()) / 4n);
-        const { text } = await moveTo(old, await successorOf(6, 5_858_000, { ownership: "purchase" }));
+        const { text } = await moveTo(old, await successorOf(6, 5_858_000, asPurchase));
         const paid = await readPaidCash(old, [w.operator, w.bob]);
         expect(figureIn(text, /\(([\d,.]+) of it to the borrower/)).to.be.closeTo(paid * 0.75, 0.01);
       });
@@ -107,7 +108,7 @@ for (const isOlder of [false, true])
         await w.months(lotIds, 0, 3);
         await old.tokens[1]!.connect(w.operator).claim(w.operator);
         const file = await successorOf(3, 6_500_000, {
-          ownership: "purchase",
+          ...asPurchase,
           covenants: { ...FREE, countries: ["GB"] },
         });
         const next = await w.raise(file, lotIds, safe.address);
@@ -144,7 +145,7 @@ for (const isOlder of [false, true])
       await old.tokens[1]!.connect(w.operator).transfer(w.bob, 1n);
       await w.valuation.appraise(old.address, ids);
       await w.time.increase(DAY / 2);
-      const successor = await successorOf(3, 5_858_000, { ownership: "purchase" });
+      const successor = await successorOf(3, 5_858_000, asPurchase);
       const next = await w.raise({ ...successor, lots: [{ ...successor.lots[0], cost: "30,000,000" }] }, ids);
       const { text } = await move(old, next);
       const paid = await readPaidSurplus(old);
@@ -158,7 +159,7 @@ for (const isOlder of [false, true])
       const ids = await w.addLots(file);
       const old = await breach(file, 3, ids);
       await old.tokens[1]!.connect(w.operator).transfer(w.bob, 1n);
-      const successor = await successorOf(3, 5_858_000, { ownership: "purchase" });
+      const successor = await successorOf(3, 5_858_000, asPurchase);
       const next = await w.raise({ ...successor, lots: [{ ...successor.lots[0], cost: "30,000,000" }] }, ids);
       const { text } = await move(old, next);
       const paid = (await readPaidSurplus(old)) + (await readPaidCash(old, [w.operator, w.bob]));

@@ -5,10 +5,12 @@ import { DAY } from "../../contracts/facilityWorld.ts";
 import { domainOf } from "../../contracts/leasesStage.ts";
 import { eachFrom, keeperWorld, type KeeperWorld } from "./keeperWorld.ts";
 
-// The guarded template is in enforcement. Alice, the senior holder, bids as soon as the lot costs its book value. The
+// The guarded template is in enforcement. Alice, the senior holder, bids ten days into the second auction. The
 // stranger has a friend in an office, who shuts her out until governance can remove that friend. This stays a stated
 // risk: both offices are trusted, and a standstill holds the price.
 
+/** The second auction loses a fifth of the book value of day 225 in 30 days. */
+const DAILY_FALL = 7_690_000 / 5 / 30;
 const FIELDS = "address holder,address provider,bytes2 country,uint8 category,uint48 issuedAt,uint48 expiresAt";
 const CREDENTIAL = { Credential: FIELDS.split(",").map((f) => ({ type: f.split(" ")[0]!, name: f.split(" ")[1]! })) };
 
@@ -26,8 +28,10 @@ describe("Finding: a KYC provider or the freezer chooses who may bid", function 
       turn = await w.keeper();
       await w.enforcedOn(turn, 45, 300);
       await accepted(w.facility.startAuction(1));
-      const valuation = await w.ethers.getContractAt("Valuation", w.addresses.valuation);
-      while ((await w.facility.auctionPriceAssets(1)) > (await valuation.bookAssets(1))) await w.time.increase(DAY);
+      // The second auction starts at book value, and falls by a fifth.
+      await w.time.increase(30 * DAY);
+      await w.facility.startAuction(1);
+      await w.time.increase(10 * DAY);
     },
   );
 
@@ -64,12 +68,12 @@ describe("Finding: a KYC provider or the freezer chooses who may bid", function 
     const end = await sale(2);
     await w.gate.listProvider(w.lessee, false);
     expect(await w.gate.isVerified(w.alice)).to.equal(false);
-    expect(fair.equity - end.equity).to.be.closeTo(300_000, 1_000);
+    expect(fair.equity - end.equity).to.be.closeTo(2 * DAILY_FALL, 1_000);
   });
 
-  it("stays a risk: a freeze of five days lowers the price by a tenth", async () => {
+  it("stays a risk: a freeze of five days lowers the price by a thirtieth", async () => {
     await w.gate.freeze(w.alice, true);
-    expect(fair.price - (await sale(5)).price).to.be.closeTo(750_000, 1_000);
+    expect(fair.price - (await sale(5)).price).to.be.closeTo(5 * DAILY_FALL, 1_000);
   });
 
   it("a standstill holds the price meanwhile", async () => {

@@ -1,13 +1,15 @@
 import { expect } from "chai";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
-import { A, LOT_1, R, enforcementWorld, openLease, settle } from "../../contracts/enforcementWorld.ts";
+import { LOT_1, R, enforcementWorld, openLease, settle } from "../../contracts/enforcementWorld.ts";
 import { at, DAY } from "../../contracts/facilityWorld.ts";
+import { agentWorld } from "./agentWorld.ts";
+import { PURCHASE } from "./coreWorld.ts";
 
 // The price of an auction falls only while everybody can buy at it. Its clock once ran on below a reserved price, and
 // while the lot was let. So whoever ended the reservation or the lease bought at the floor in the same block, and
 // nobody who would have paid more had a chance.
 
-const auction = { startBps: 9_000, floorBps: 1_000, durationSec: 30 * DAY };
+const auction = { startBps: 9_000, floorBps: 5_000, durationSec: 30 * DAY };
 
 describe("Finding: a lot fell from its worth to its auction's floor in one block", () => {
   const performing = async (termMonthCount: number) => {
@@ -43,22 +45,21 @@ describe("Finding: a lot fell from its worth to its auction's floor in one block
     return { w, facility, run, expectNoBargain };
   };
 
-  it("when enforcement was declared", async () => {
-    const { w, facility, run, expectNoBargain } = await performing(12);
-    const leaseId = await openLease(w, w.mallory);
-    await run(10_000n);
-    await settle(w, leaseId, 0n);
-    await w.leases.declareDefault(leaseId, 0);
-    await facility.declareVacant(LOT_1, leaseId);
-    await settle(w, leaseId, 1n);
-    for (let date = 1; date <= 3; date++) await run(10_000n);
-    await facility.startAuction(LOT_1);
-    await run(0n);
-    await w.networkHelpers.time.increase(6 * DAY);
-    expect(await facility.auctionPriceAssets(LOT_1)).to.equal(700_000n * w.unit);
-
-    await facility.declareInterestDefault(A);
-    await expectNoBargain();
+  it("when enforcement was declared during the agent's offer", async () => {
+    const w = await agentWorld(PURCHASE);
+    await w.months(1, () => false);
+    await w.fail(0);
+    await w.months(6);
+    await w.agent.offer(4_500_000n * w.unit);
+    const [topAssets, offeredDay] = [await w.price(), await w.day()];
+    await w.enforce();
+    expect(await w.day()).to.be.within(offeredDay + 5, offeredDay + 29);
+    await expect(w.facility.connect(w.carol).buy(1, topAssets)).to.be.revertedWithCustomError(
+      w.facility,
+      "Facility_NoAuction",
+    );
+    await w.facility.startAuction(1);
+    expect(await w.price()).to.equal(topAssets);
   });
 
   it("when a friend's lease ended that had lasted for the residual class's half year", async () => {

@@ -1,5 +1,3 @@
-import { readdirSync } from "node:fs";
-
 import { expect } from "chai";
 
 import { proposeCallPrices } from "../../../server/model/call/callPrices.ts";
@@ -7,11 +5,11 @@ import { yieldToWorstOf } from "../../../server/model/call/dealWorst.ts";
 import { parseDeal } from "../../../server/model/dealFile.ts";
 import { rateOf } from "../../../server/model/yields.ts";
 import { IS_DEEP } from "../../deep.ts";
-import { CALLABLE, LIVES, stagedCalls, type StagedCall } from "./stagedCalls.ts";
+import { CALLABLE, LIVES, SHIPPED_PURCHASES, stagedCalls, type StagedCall } from "./stagedCalls.ts";
 
-// Each sample deal lives twice on the contracts, with its proposed table and without one, and is called on the same days.
+// Each sample purchase lives twice on the contracts, with its proposed table and with one of zero, and is called on the
+// same days.
 
-const SAMPLES = readdirSync("simulate/deals").map((name) => name.replace(".json", ""));
 /** These deals' appraised values exceed their tables in every month that is tried. */
 const ABOVE_THEIR_TABLES = ["template", "h200-japan"];
 
@@ -20,8 +18,8 @@ const profitOf = ({ flows }: StagedCall) => flows.reduce((sum, { amount }) => su
 describe("A sample deal with its proposed table of call prices", function () {
   this.timeout(1_800_000);
 
-  for (const name of ["template", ...SAMPLES])
-    it(`${name}: no call pays the equity less than without the table, or less than the yield to worst`, async () => {
+  for (const name of ["template", ...SHIPPED_PURCHASES])
+    it(`${name}: no call pays the equity less than with a table of zero, or less than the yield to worst`, async () => {
       const file = CALLABLE[name]!;
       const tabled = { ...file, callPricesBps: proposeCallPrices(parseDeal(name, file).content) };
       const lives = IS_DEEP ? LIVES : (["amortise"] as const);

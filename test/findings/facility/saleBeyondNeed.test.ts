@@ -58,7 +58,7 @@ describe("Findings: a sale took more from the operator than the classes were pro
       const { f, ...w } = await offered();
       await w.networkHelpers.time.increase(5 * DAY);
       if (isNoticeFirst) await w.leases.connect(w.carol).terminate(w.leaseId);
-      await f.connect(w.bob).buy(LOT_1, 600_000n * USD);
+      await f.connect(w.bob).buy(LOT_1, 10n ** 20n);
       if (!isNoticeFirst) await w.leases.connect(w.carol).terminate(w.leaseId);
       // Only the rent of the one day of March that has passed is kept from the price.
       expect((await f.principalAssets()) - (await f.recourseAssets())).to.be.closeTo((20_000n * USD) / 31n, USD);
@@ -66,10 +66,10 @@ describe("Findings: a sale took more from the operator than the classes were pro
       await w.runDate(f);
       return f.claimableAssets(w.sponsor);
     };
-    // The price of about 591,400 first repays the 300,000 that were drawn, and the classes' interest.
+    // The price of 1,470,000, which is book value and rent, first repays the 300,000 that were drawn, and the interest.
     const first = await gets(true);
-    expect(first).to.be.within(280_000n * USD, 291_400n * USD);
-    expect(await gets(false)).to.be.closeTo(first, 10n * USD); // the price falls by the second
+    expect(first).to.be.within(1_158_000n * USD, 1_170_000n * USD);
+    expect(await gets(false)).to.be.closeTo(first, 10n * USD);
   });
 
   it("takes the firm months, the notice and the fees from the recourse", async () => {

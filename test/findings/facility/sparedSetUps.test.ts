@@ -3,6 +3,7 @@ import { MaxUint256, id } from "ethers";
 import { later } from "../../../server/model/dealTerms.ts";
 import { countryBytes } from "../../../server/protocol/leaseTerms.ts";
 import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
+import { seatAgent } from "../../contracts/agentSeat.ts";
 import { accepted } from "../../contracts/dealFileWorld.ts";
 import { COUNTRY, DAY } from "../../contracts/facilityWorld.ts";
 import { PURCHASE, keptWorld } from "./coreWorld.ts";
@@ -43,27 +44,26 @@ describe("Set-ups on which the move of a known issue fails", function () {
   this.timeout(900_000);
 
   for (const [rent, file] of Object.entries({ fixed: LOAN, hourly: hourly(LOAN) }))
-    it(`repays a loan on one lot in full after a feigned casualty, with ${rent} rent`, async () => {
+    it(`repays a loan on one lot in full after a feigned casualty that the agent settles, with ${rent} rent`, async () => {
       const w = await keptWorld(file);
       await w.until(w.startAt + 20 * DAY);
       await w.goDark();
-      await w.facility.connect(w.operator).releaseLost(1, MaxUint256);
+      await (await seatAgent(w, w.facility, w.operator)).call("releaseLost", 1, MaxUint256);
       await w.until(later(w.startAt, 1) + 16 * DAY);
       await w.facility.distribute();
       expect(await w.facility.claimAssets(0)).to.equal(0n);
       expect(await w.paidTo(0)).to.be.above(6_500_000);
     });
 
-  for (const [name, file, isSold] of [
-    ["a purchase with a listed lease", PURCHASE, false],
-    ["a loan with hourly rent", hourly(LOAN), false],
-    ["(control) a purchase with hourly rent", hourly(PURCHASE), true],
+  for (const [name, file] of [
+    ["a purchase with a listed lease", PURCHASE],
+    ["a loan with hourly rent", hourly(LOAN)],
   ] as const)
-    it(`sells a leased lot after a breach on paper only if it is exposed: ${name}`, async () => {
+    it(`sells no leased lot after a breach on paper: ${name}`, async () => {
       const w = await keptWorld(file);
       await repayEarly(w);
       expect(await w.leases.leaseOf(1)).to.equal(1n);
-      expect(await accepted(w.facility.startAuction(1))).to.equal(isSold);
+      await expect(w.facility.startAuction(1)).to.be.revertedWithCustomError(w.facility, "Facility_LotLeased");
     });
 
   for (const amortisation of ["level", "sequential", "balloon"])

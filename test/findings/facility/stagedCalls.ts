@@ -16,13 +16,15 @@ const net = (rent: string, callableMonth: number) => ({
   operatingCosts: undefined,
   lots: [{ ...LOT, lease: { rent } }],
 });
-const SHIPPED = "xai-2026 xai-2026-balloon xai-quarterly ddtl ddtl-floating equipment-abs crusoe-2023 h200-japan";
+export const SHIPPED_PURCHASES = "xai-2026 xai-2026-balloon xai-quarterly ddtl-floating equipment-abs h200-japan".split(
+  " ",
+);
 
-export const CALLABLE = JSON.parse(
+const PURCHASES = JSON.parse(
   JSON.stringify({
     lean: net("220,000", 24),
     template: { ...PURCHASE, callableMonth: 12 },
-    ...Object.fromEntries(SHIPPED.split(" ").map((name) => [name, shipped(name)])),
+    ...Object.fromEntries(SHIPPED_PURCHASES.map((name) => [name, shipped(name)])),
     long: { ...net("290,000", 12), classes: [{ ...SENIOR, termMonths: 36 }] },
     twoDates: {
       ...net("290,000", 12),
@@ -34,6 +36,11 @@ export const CALLABLE = JSON.parse(
     turbo: { ...net("220,000", 24), anticipatedRepaymentMonth: 24 },
   }),
 ) as Record<string, object>;
+
+/** Callable purchases with a table of zero. The factory accepts that, and only the issuer's commands object. */
+export const CALLABLE: Record<string, object> = Object.fromEntries(
+  Object.entries(PURCHASES).map(([name, file]) => [name, { ...file, callPricesBps: [0] }]),
+);
 
 export const LIVES = ["honest", "amortise", "trap", "cured"] as const;
 

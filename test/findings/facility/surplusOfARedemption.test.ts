@@ -12,7 +12,7 @@ describe("Finding: a refinancing took a lot's surplus from an operator that neve
     await registry.connect(sponsor).passLot(LOT_1, operator);
     const funding = async (raiseUntil: string, firstPayment: string) => {
       const dates = { raiseUntilAt: at(raiseUntil), firstPaymentAt: at(firstPayment) };
-      const facility = await w.subscribed(await w.createdWith({ listings: [{ lotId: LOT_1, leaseId: 0n }] }, dates));
+      const facility = await w.subscribed(await w.createdWith({}, dates));
       await facility.startFunding();
       return facility;
     };

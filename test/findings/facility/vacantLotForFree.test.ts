@@ -6,7 +6,7 @@ import { DAY, USD, at } from "../../contracts/facilityWorld.ts";
 // So the holder of that class would get the lot of a performing deal, and its price back.
 
 describe("Finding: the residual holder buys a vacant lot at no cost", () => {
-  it("sells no lot of a performing facility with terms", async () => {
+  it("sells no lot of a performing loan", async () => {
     const w = await enforcementWorld();
     const { leases, sponsor, mallory } = w;
     const listings = [LOT_1, LOT_2].map((lotId) => ({ lotId, leaseId: 0n }));
@@ -23,10 +23,6 @@ describe("Finding: the residual holder buys a vacant lot at no cost", () => {
     await settle(w, leaseId, 0n);
     await leases.declareDefault(leaseId, 0);
 
-    await expect(facility.declareVacant(LOT_2, leaseId)).to.be.revertedWithCustomError(
-      facility,
-      "Facility_NoVacancies",
-    );
     await w.networkHelpers.time.increase(60 * DAY);
     await expect(facility.startAuction(LOT_2)).to.be.revertedWithCustomError(facility, "Facility_SeniorsOwed");
   });

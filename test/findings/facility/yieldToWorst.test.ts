@@ -6,11 +6,12 @@ import { rateOf } from "../../../server/model/yields.ts";
 import { IS_DEEP } from "../../deep.ts";
 import { CALLABLE, lateAmortisation, LIVES, stagedCalls } from "./stagedCalls.ts";
 
-// A breach on paper before a call takes most of the equity's profit. The contracts allow that, so the tools must show it.
+// A breach on paper before a call takes most of the equity's profit if the table of call prices is nominal. The contracts
+// allow that, so the tools must show it.
 
 const dealOf = (name: string) => parseDeal(name, CALLABLE[name]).content;
 
-describe("The yield to worst of a callable purchase", function () {
+describe("The yield to worst of a callable purchase with a nominal table", function () {
   this.timeout(1_800_000);
 
   for (const name of IS_DEEP ? Object.keys(CALLABLE) : ["xai-2026"])
@@ -25,7 +26,7 @@ describe("The yield to worst of a callable purchase", function () {
       }
     });
 
-  for (const name of IS_DEEP ? ["xai-2026", "lean", "xai-quarterly", "crusoe-2023"] : ["xai-2026"])
+  for (const name of IS_DEEP ? ["xai-2026", "lean", "xai-quarterly"] : ["xai-2026"])
     it(`is what a sponsor can really leave the equity of ${name}`, async () => {
       const deal = dealOf(name);
       const { payoff, backAssets } = dealWorstOf(startOf(deal)).lowest;

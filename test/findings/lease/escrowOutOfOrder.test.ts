@@ -15,7 +15,7 @@ describe("Finding: a lot's buyer was paid from escrow and deposit before the fac
     await settle(w, leaseId, 0n);
     await w.enforceNow();
     await facility.startAuction(LOT_1);
-    await facility.connect(bob).buyLet(LOT_1, 10n ** 20n);
+    await facility.connect(bob).buySeen(LOT_1, 10n ** 20n, true, await facility.offerHash(LOT_1));
     const owed = () => Promise.all([leases.owedAssets(LOT_1, facility), leases.owedAssets(LOT_1, bob)]);
     return { ...w, leaseId, owed };
   };

@@ -18,14 +18,8 @@ describe("Finding: a lease that paid nothing bound the creditors and their buyer
   /** A performing facility with rules for its lettings. */
   const ruled = async () => {
     const w = await enforcementWorld();
-    const settings = { ...w.dealSettings, raiseUntilAt: at("2027-01-10") };
-    const address = await w.facilities.createWithLetting.staticCall(settings, RULES);
-    await w.facilities.createWithLetting(settings, RULES);
-    const facility = (w.facility = await w.ethers.getContractAt("Facility", address));
-    for (const [i, holder] of [w.alice, w.bob, w.carol].entries()) {
-      await w.asset.connect(holder).approve(facility, 2n ** 200n);
-      await facility.connect(holder).subscribe(i, settings.classes[i]!.terms.targetAssets);
-    }
+    const created = await w.createdWith({ letting: RULES }, { raiseUntilAt: at("2027-01-10") });
+    const facility = (w.facility = await w.subscribed(created));
     await facility.startFunding();
     await w.registry.connect(w.sponsor).offerLien(LOT_1, facility);
     await facility.connect(w.sponsor).draw(LOT_1, 600_000n * w.unit);

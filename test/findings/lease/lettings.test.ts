@@ -5,6 +5,7 @@ import {
   LOT_2,
   RENT,
   enforcementWorld,
+  listLease,
   openLease,
   settle,
   signTerms,
@@ -55,14 +56,15 @@ describe("Letting a pledged lot", () => {
 
 describe("A lot that its lessee bought", () => {
   const bought = async () => {
-    const w = await enforcementWorld();
-    await w.perform();
+    const base = await enforcementWorld();
     const exit = { ...NO_CLAUSES.exit, minPeriodCount: 1n, purchaseAssets: 1_000_000_000_000n };
-    const leaseId = await openLease(w, w.alice, { exit });
+    const w = await listLease(base, base.alice, { exit });
+    const { leaseId } = w;
+    await w.perform();
     await settle(w, leaseId, 0n);
     await w.leases.connect(w.alice).pay(leaseId, 0n, RENT);
     await w.leases.connect(w.alice).purchase(leaseId);
-    return { ...w, leaseId, untilAt: await w.leases.unsettledUntilAt(leaseId) };
+    return { ...w, untilAt: await w.leases.unsettledUntilAt(leaseId) };
   };
 
   it("stays pledged until the last month is invoiced: the facility does not close over its rent", async () => {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { id } from "ethers";
-import { LOT_1, enforcementWorld, openLease } from "../../contracts/enforcementWorld.ts";
+import { COST_1, LOT_1, enforcementWorld, openLease } from "../../contracts/enforcementWorld.ts";
 
 // What must hold (ILienholder): a contract without `requireLet` counts as accepting a lease. That was so only if it reverted
 // without a reason. A modular wallet (ERC-7579) answers every function that it lacks with an error, so it could neither buy a
@@ -17,14 +17,14 @@ describe("Finding: a wallet that names the function that it lacks could not beco
     await networkHelpers.setBalance(address, 10n ** 20n);
     const wallet = await ethers.getSigner(address);
     await w.admit(address);
-    await w.asset.mint(address, 600_000n * unit);
-    await w.asset.connect(wallet).approve(facility, 600_000n * unit);
+    await w.asset.mint(address, COST_1 * unit);
+    await w.asset.connect(wallet).approve(facility, COST_1 * unit);
     await w.perform();
     await openLease(w, w.bob);
     await w.enforceNow();
     await facility.startAuction(LOT_1);
 
-    await facility.connect(wallet).buy(LOT_1, 600_000n * unit);
+    await facility.connect(wallet).buy(LOT_1, COST_1 * unit);
     expect((await w.registry.lot(LOT_1)).operator).to.equal(wallet.address);
   });
 });

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
-import { LOT_1, enforcementWorld, openLease, settle, signTerms } from "../../contracts/enforcementWorld.ts";
+import { COST_1, LOT_1, enforcementWorld, openLease, settle, signTerms } from "../../contracts/enforcementWorld.ts";
 
 // The buyer of a lot at auction must be free to let it. The old lessee's option, which only the facility's least price
 // had blocked, must not then end the lease and take the lot for one unit.
@@ -13,7 +13,7 @@ describe("Finding: the buyer of an auctioned lot lost its lease and the use of t
     const leaseId = await openLease(w, mallory, { exit: { ...NO_CLAUSES.exit, purchaseAssets: 1n } });
     await w.enforceNow();
     await facility.startAuction(LOT_1);
-    await facility.connect(alice).buy(LOT_1, 600_000n * unit);
+    await facility.connect(alice).buy(LOT_1, COST_1 * unit);
 
     await leases
       .connect(mallory)

@@ -27,7 +27,7 @@ describe("Finding: after a default, the operator could let a deal file's lot for
   it("draws on the listed lease under the strictest rules that the file's check accepts", async () => {
     const lease = { rent: "500,000", freeMonths: 1, sla: [{ availability: "99.5%", credit: "10%" }] };
     const letting = { minRent: "52.49%", maxUnpaidDays: 30, maxMonths: 34 };
-    const w = await dealWorld({ ...TEMPLATE, lots: [{ ...TEMPLATE.lots[0], lease }], letting });
+    const w = await dealWorld({ ...TEMPLATE, ownership: "loan", lots: [{ ...TEMPLATE.lots[0], lease }], letting });
     expect(await w.state()).to.equal("Performing");
   });
 });

@@ -69,7 +69,7 @@ describe("Finding: rules that took a rent with steps for a level one", () => {
         await w.networkHelpers.time.increase(6 * DAY);
         await f.declareMaturityDefault(B);
         await f.startAuction(LOT_1);
-        await f.connect(sponsor).buy(LOT_1, 1_680_000n * USD);
+        await f.connect(sponsor).buy(LOT_1, 1_830_000n * USD);
         await leases.connect(friend).pay(own, i, 12_500n * USD);
       }
       return f.unclaimedAssets(await f.classToken(R));

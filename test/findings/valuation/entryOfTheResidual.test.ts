@@ -3,6 +3,7 @@ import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import { capitalFixture, type CapitalFixture } from "../../contracts/capitalFixture.ts";
 import { A, DAY, R, UNIT } from "../../contracts/capitalStage.ts";
 import { at } from "../../contracts/facilityWorld.ts";
+import { repayInEnforcement } from "../credit/enforcedLoan.ts";
 
 // An entry value must count what will reach a class, and nothing else. It once counted lots that go back to their
 // operator, and left out what lessees owe for lots that were sold.
@@ -43,13 +44,8 @@ async function sold(w: CapitalFixture) {
 describe("Findings: an entry value that is not what the class will get", () => {
   it("a lot that anyone can release to its operator does not count", async () => {
     const w = await capitalFixture();
-    const { leases, mallory, networkHelpers } = w;
     const { facility } = w.deal1;
-    const exit = { ...NO_CLAUSES.exit, purchaseAssets: 1_020_000n * UNIT };
-    const leaseId = await w.openLease(1n, mallory, { startAt: await today(w), exit });
-    await leases.connect(mallory).purchase(leaseId);
-    await networkHelpers.time.increaseTo(at("2027-02-16"));
-    await facility.distribute();
+    await repayInEnforcement(w, [1n], 350_000n * UNIT);
     expect(await facility.outstandingAssets(R)).to.equal(0n);
     await w.fixYesterday(200);
     await w.appraise();

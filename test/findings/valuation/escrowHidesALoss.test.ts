@@ -43,16 +43,6 @@ describe("Finding: escrow covered a senior class's known loss, although it never
     await w.expectNoPriceBefore("Valuation_DrawsOpen", w.start);
   });
 
-  it("keeps the price of a facility without terms, whose sponsor could otherwise hold off its loans' liquidation", async () => {
-    const w = await capitalFixture();
-    const { facility, draw } = await raised(w, [1_250_000n], undefined, false);
-    await facility.startFunding();
-    await draw(4, 999_999n);
-    for (const cents of [172, 148, 128]) await w.reprice(cents);
-    await w.valuation.appraise(facility, [4]);
-    expect(await w.valuation.exitPriceWad(facility, B)).to.be.below(10n ** 18n);
-  });
-
   it("gives no price of par despite a revoked lot if the escrow is returned", async () => {
     const w = await revoked();
     await w.expectNoPriceBefore("Valuation_RentInDoubt", w.start);

@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { DAY } from "../../contracts/capitalStage.ts";
-import { performing, shipped, template } from "../../contracts/deployedCapital.ts";
+import { shipped } from "../../contracts/dealFileWorld.ts";
+import { performing, template } from "../../contracts/deployedCapital.ts";
 
 describe("Findings: a rating or a signature moved a value like collateral", () => {
   it("lets no later lease of a rated lessee lift a vacant lot", async () => {

@@ -1,5 +1,6 @@
 import { expect } from "chai";
 import { DAY } from "../../contracts/capitalStage.ts";
+import { shipped as shippedToday } from "../../contracts/dealFileWorld.ts";
 import { may, performing, shipped } from "../../contracts/deployedCapital.ts";
 
 // Nobody acts on rent that a lessee has publicly stopped paying. Everybody sees the arrears for 20 days before a default
@@ -35,7 +36,7 @@ describe("Findings: a lessee in arrears counted in full until its default was de
     });
 
   it("lends no more than the shares are worth after the default", async () => {
-    const w = await performing(shipped("equipment-abs"), 3);
+    const w = await performing(shippedToday("equipment-abs"), 3);
     const declare = await overdue(w);
     const { lent, security } = await w.borrow(4, 1_000_000n * w.one);
     await declare();

@@ -1,4 +1,5 @@
 import { expect } from "chai";
+import { seatAgent } from "../../contracts/agentSeat.ts";
 import { capitalFixture } from "../../contracts/capitalFixture.ts";
 import { A, DAY, UNIT } from "../../contracts/capitalStage.ts";
 
@@ -8,7 +9,7 @@ import { A, DAY, UNIT } from "../../contracts/capitalStage.ts";
 
 const may = (call: Promise<unknown>) => call.catch(() => undefined);
 
-/** The second facility has missed its interest. Its only lot has been on offer at its floor, 250,000, for a day. */
+/** The second facility has missed its interest. Its only lot has been on offer at the agent's floor, 250,000, for a day. */
 async function unsold() {
   const w = await capitalFixture();
   const { facility } = w.deal2;
@@ -18,7 +19,13 @@ async function unsold() {
   await time.increase(6 * DAY);
   await facility.declareInterestDefault(A);
   await facility.startAuction(3);
+  const seat = await seatAgent(w, facility, w.servicer);
+  for (const floor of [350_000n, 250_000n]) {
+    await seat.call("offerLot", 3, floor * UNIT);
+    await time.increase(23 * DAY);
+  }
   await time.increase(8 * DAY);
+  while ((await facility.nextPaymentAt()) <= (await time.latest())) await facility.distribute();
   await w.fixYesterday(200);
   await w.appraise();
   expect(await facility.auctionPriceAssets(3)).to.equal(250_000n * UNIT);

@@ -3,7 +3,7 @@ import { hexlify, id, MaxUint256, toUtf8Bytes, ZeroAddress } from "ethers";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import { capitalFixture } from "../../contracts/capitalFixture.ts";
 import { DAY, UNIT } from "../../contracts/capitalStage.ts";
-import { at } from "../../contracts/facilityWorld.ts";
+import { at, subscribeFor } from "../../contracts/facilityWorld.ts";
 import { domainOf, STEPPED_TYPES } from "../../contracts/leasesStage.ts";
 import { MODEL } from "../../contracts/reports.ts";
 
@@ -123,7 +123,7 @@ async function deal(o: Deal) {
       interestCureSec: 5 * DAY,
       countries: [],
     },
-    auction: { startBps: 9000, floorBps: 5000, durationSec: 7 * DAY },
+    auction: { startBps: 9000, floorBps: 5000, durationSec: 30 * DAY },
     classes,
     performingSteps: list([1, 0], [1, 1], ...(reserve > 0n ? [[2, 0]] : []), [3, 0], [3, 1], [5, 0], [7, 2]),
     amortisationSteps: strict,
@@ -136,15 +136,13 @@ async function deal(o: Deal) {
     bonds: ZeroAddress,
   };
   const debt = { floating: [], reserveBps: o.reserveBps ?? 0, reserveFloorAssets: 0, cutOffDayCount: 0 };
-  const facility = await ethers.getContractAt(
-    "Facility",
-    await facilities.createWithDebtTerms.staticCall(settings, terms, debt),
-  );
-  await facilities.createWithDebtTerms(settings, terms, debt);
+  const args = [settings, terms, debt, false, o.lease ? sponsor : w.dave] as const;
+  const facility = await ethers.getContractAt("Facility", await facilities.createWithOwnership.staticCall(...args));
+  await facilities.createWithOwnership(...args);
   const tokens = [];
   for (const [i, who] of [w.alice, w.carol, w.dave].entries()) {
     await yen.connect(who).approve(facility, MaxUint256);
-    await facility.connect(who).subscribe(i, parts[i]! * Y);
+    await subscribeFor(w, facility, who, i, parts[i]! * Y);
     tokens.push(await ethers.getContractAt("ClassToken", await facility.classToken(i)));
     await tokens[i]!.connect(who).approve(w.exchange, MaxUint256);
   }
