@@ -19,7 +19,7 @@ import type { Tenants } from "./tenants.ts";
 const BOOK_MARGIN = 1.001;
 
 interface Helpers {
-  readonly tenants: Pick<Tenants, "findIdleAt">;
+  readonly tenants: Pick<Tenants, "findDefaultAt">;
   /** Appraises the lots if a breach of the LTV needs a fresh value. */
   readonly appraise: () => Promise<void>;
   readonly onEnforced: () => Promise<void>;
@@ -109,10 +109,18 @@ export function playAgent(stage: Stage, scenario: Scenario, start: Start, { tena
     return held.has(index) ? chain.nowAt() : enforcedAt;
   };
 
+  /** From when a purchase's lot has brought its last rent. */
+  const findIdleAt = (index: number) => {
+    if (deal.ownership !== "purchase") return Infinity;
+    const leaseIndex = deal.leases.findIndex(({ lot }) => lot === index);
+    return Math.min(tenants.findDefaultAt(leaseIndex), start.leases[leaseIndex]!.paidOutAt);
+  };
+
   const isSeniorOwed = async () =>
     (await Promise.all(deal.classes.map((_, index) => facility.owedAssets(index)))).some((assets) => assets > 0n);
 
   return {
+    hasIdleLot: () => lotIds.some((_, index) => findIdleAt(index) <= chain.nowAt()),
     /** Plans a call for each cause, and drops those whose causes have ended. */
     async watch(newMonth: number): Promise<void> {
       month = newMonth;
@@ -121,9 +129,9 @@ export function playAgent(stage: Stage, scenario: Scenario, start: Start, { tena
       if (groundAt !== undefined && !isEnforced)
         wanted.set("accelerate", { at: groundAt + AGENT_SEC, call: acceleration });
       for (const [index, lotId] of lotIds.entries()) {
-        const isIdle = deal.ownership === "purchase" && tenants.findIdleAt(index) <= chain.nowAt();
+        const isIdle = findIdleAt(index) <= chain.nowAt();
         if (!(isEnforced || (isIdle && (await isSeniorOwed()))) || !(await facility.isPledged(lotId))) continue;
-        const causeAt = isEnforced ? await findSaleCauseAt(index) : tenants.findIdleAt(index);
+        const causeAt = isEnforced ? await findSaleCauseAt(index) : findIdleAt(index);
         // Enforcement voids all offers, so the agent begins anew.
         const subject = `${isEnforced ? "enforced" : "idle"} lot ${lotId}`;
         if (causeAt < Infinity) wanted.set(subject, { at: causeAt + AGENT_SEC, call: planOffer(index, isEnforced) });

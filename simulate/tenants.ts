@@ -46,8 +46,8 @@ export interface Tenants {
   takeInvoiced(): bigint;
   /** Whether a lease is live or will still begin. */
   isAnyLive(): boolean;
-  /** From when a lot has no lessee, and none is coming. */
-  findIdleAt(lotIndex: number): number;
+  /** When a lease ended by default; `Infinity` if it has not, or if a new lessee is coming. */
+  findDefaultAt(leaseIndex: number): number;
 }
 
 /** A lessee with more days to pay uses them all. Others pay at once, since their rent counts for the same date anyway. */
@@ -263,12 +263,9 @@ export function tenantsOf(
       return taken;
     },
     isAnyLive: () => tenancies.some((one) => !isOver(one)),
-    findIdleAt(lotIndex) {
-      const one = tenancies.findLast(({ leaseIndex }) => deal.leases[leaseIndex]!.lot === lotIndex);
-      if (one === undefined) return startAt;
-      const { startMonth, months } = deal.leases[one.leaseIndex]!;
-      const isAwaited = [...relets].some(({ lease }) => lease === one.leaseIndex);
-      return one.isDefaulted && !isAwaited ? one.defaultAt! : later(startAt, startMonth + months);
+    findDefaultAt(leaseIndex) {
+      const one = tenancies.findLast((tenancy) => tenancy.leaseIndex === leaseIndex)!;
+      return one.isDefaulted && ![...relets].some(({ lease }) => lease === leaseIndex) ? one.defaultAt! : Infinity;
     },
   };
 }

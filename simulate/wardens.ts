@@ -106,7 +106,7 @@ export function wardensOf(
       await declareBefore(untilAt);
       await agent.watch(month);
       const isWindingUp = standing?.seniorAssets === 0n || (await stateOf()) === "Enforcement";
-      if (!isWindingUp && !lots.some((_, index) => tenants.findIdleAt(index) <= chain.nowAt())) return;
+      if (!isWindingUp && !agent.hasIdleLot()) return;
       if (isWindingUp && !isNewMonth) await keep(({ kind }) => kind === "windUp");
       bidders.bid(month);
       await bidders.buy(untilAt);

@@ -33,13 +33,13 @@ export function accelerateBefore(run: Run, untilAt: number): number | undefined 
 }
 
 /**
- * From when a purchase's lot is idle while senior classes are owed; `Infinity` if the agent has no such cause. A lot for
- * which the course has a next lessee is not idle before its term ends.
+ * From when a purchase's lot is idle while senior classes are owed; `Infinity` if the agent has no such cause. After a whole
+ * term it waits for the last rent, which may repay them. So it does if the course has a next lessee for the lot.
  */
 export function findIdleAt({ start, course, facility, tenancies }: Run, lotId: string): number {
   if (!isPurchase(facility) || areSeniorsWhole(facility)) return Infinity;
   const tenancy = tenancies[Number(lotId)];
   if (tenancy === undefined) return start.fundedAt;
-  const endAt = start.endsAt[tenancy.plan.untilMonth - 1]!;
+  const endAt = tenancy.plan.paidOutAt;
   return Math.max(start.fundedAt, course.nextLesseeMonths === undefined ? Math.min(tenancy.defaultAt, endAt) : endAt);
 }

@@ -73,6 +73,8 @@ export interface LeasePlan {
   readonly powerAtRisk: number;
   /** The first month after the lease and any reletting. */
   readonly untilMonth: number;
+  /** When the payment date is run that uses the rent of the last of those months. */
+  readonly paidOutAt: number;
   /** The monthly rent before its steps. It is taken for the market's rent on the first day. */
   readonly baseRent: number;
   readonly strike: number;
@@ -124,6 +126,9 @@ export function openDeal(deal: Deal, fees: Deal["fees"], knownMoments?: readonly
   const graded = gradedLesseesOf(deal.leases);
   const lessees = graded.map(({ lessee }) => lessee);
   const byMonth = (amounts: number[], from: number) => Float64Array.from(endsAt, (_, at) => amounts[at - from] ?? 0);
+  const findPaidOutAt = (endAt: number) =>
+    moments.find((one) => one.kind === "date" && one.dueAt - (terms.cutOffDayCount ?? 0) * DAY_SEC >= endAt)?.at ??
+    endAt;
   const leases = deal.leases.map((lease) => ({
     lease,
     lotId: String(lease.lot),
@@ -136,6 +141,7 @@ export function openDeal(deal: Deal, fees: Deal["fees"], knownMoments?: readonly
     otherBills: new Float64Array(length),
     powerAtRisk: 0,
     untilMonth: untilMonthOf(lease),
+    paidOutAt: findPaidOutAt(endsAt[untilMonthOf(lease) - 1]!),
     baseRent: Number(amountOf(deal, lease.rent ?? "0")),
     strike: strikeOf(deal, lease),
     option: optionOf(deal, lease),
