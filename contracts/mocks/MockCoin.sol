@@ -7,6 +7,7 @@ import {ERC20} from "@openzeppelin/contracts/token/ERC20/ERC20.sol";
 contract MockCoin is ERC20 {
     error Coin_Blacklisted(address account);
     error Coin_Paused();
+    error Coin_Zero();
 
     uint8 private immutable _decimals;
     bool public isPaused;
@@ -18,6 +19,7 @@ contract MockCoin is ERC20 {
     bytes public hookData;
     bool public hookSucceeded;
     bytes public hookResult;
+    bool public refusesZero;
 
     constructor(uint8 decimals_) ERC20("Mock Coin", "MOCK") {
         _decimals = decimals_;
@@ -37,6 +39,10 @@ contract MockCoin is ERC20 {
 
     function setReturns(bool nothing, bool isFalse) external {
         (returnsNothing, returnsFalse) = (nothing, isFalse);
+    }
+
+    function setRefusesZero(bool isOn) external {
+        refusesZero = isOn;
     }
 
     function setFee(uint256 feeBps_) external {
@@ -70,6 +76,7 @@ contract MockCoin is ERC20 {
 
     function _update(address from, address to, uint256 assets) internal override {
         require(!isPaused, Coin_Paused());
+        require(assets != 0 || !refusesZero, Coin_Zero());
         require(!isBlacklisted[from], Coin_Blacklisted(from));
         require(!isBlacklisted[to], Coin_Blacklisted(to));
         uint256 feeAssets = from == address(0) || to == address(0) ? 0 : (assets * feeBps) / 10_000;

@@ -20,7 +20,7 @@ import { deployLeases } from "./leasesStage.ts";
 
 const START = "2027-02-01";
 export const may = (call: Promise<unknown>) => call.catch(() => undefined);
-export const template = () => ({ ...templateWithoutCosts(START), auction: { floorBps: 5_000 } });
+export const template = () => templateWithoutCosts(START);
 export function shipped(name: string): object {
   const { start: _, startOn: __, ...file } = shippedWithoutCosts(name);
   return { ...file, start: START };

@@ -25,7 +25,6 @@ const usualWorld = reusable(() => deployWorld({}, 6));
 /** The facility is a loan to Carol that lists no lots. */
 export const enforcementWorld = (covenants: Partial<Settings["covenants"]> = {}, decimals = 6) =>
   Object.keys(covenants).length === 0 && decimals === 6 ? usualWorld() : deployWorld(covenants, decimals);
-export const loanWorld = enforcementWorld;
 
 async function deployWorld(covenants: Partial<Settings["covenants"]>, decimals: number) {
   const base = await createWorld({ decimals });
@@ -95,88 +94,100 @@ async function deployWorld(covenants: Partial<Settings["covenants"]>, decimals: 
   /** Creates a facility with every class fully subscribed. */
   const funded = async (changed: Partial<typeof dealSettings> = {}, factory = facilities) =>
     subscribed(await created(changed, factory));
-  const facility = await funded();
+  const first = await funded();
   await networkHelpers.time.setNextBlockTimestamp(at("2026-12-31"));
-  await facility.startFunding();
-  const tokens = await Promise.all(
-    [A, B, R].map(async (i) => getContractAt("ClassToken", await facility.classToken(i))),
-  );
+  await first.startFunding();
 
-  /** Draws 600,000 and 400,000, all that the lots allow. */
-  const perform = async () => {
-    for (const [lotId, cost] of [
-      [LOT_1, COST_1],
-      [LOT_2, COST_2],
-    ] as const) {
-      await registry.connect(sponsor).offerLien(lotId, facility);
-      await facility.connect(sponsor).draw(lotId, (cost * unit * 8n) / 10n);
-    }
-    await facility.connect(sponsor).startPerforming();
-  };
-  /** Sends the facility cash that is not rent. */
-  const deposit = async (assets: bigint) => {
-    await asset.mint(facility, assets);
-    await facility.sync();
-  };
-  const distributeAt = async (paymentIndex: number) => {
-    await networkHelpers.time.setNextBlockTimestamp(await facility.paymentAt(paymentIndex));
-    return facility.distribute();
-  };
-  /** Runs a facility's next date, and first moves the clock there if it has not come. */
-  const runDate = async (of: Facility) => {
-    const dueAt = await of.nextPaymentAt();
-    if (BigInt(await networkHelpers.time.latest()) < dueAt) await networkHelpers.time.increaseTo(dueAt);
-    return of.distribute();
-  };
-  /** Runs dates until one misses interest that the cash does not cover, and lets the cure period pass. */
-  const enforceNow = async () => {
-    for (;;) {
-      while ((await facility.classAt(A)).missedAt === 0n) await runDate(facility);
-      // The cure period starts when the date is run.
-      await networkHelpers.time.increase(CURE_SEC + 1);
-      try {
-        await facility.declareInterestDefault(A);
-        return;
-      } catch (error) {
-        if (!String(error).includes("Facility_CashCovers")) throw error;
+  /** The class tokens of a funded facility, and the steps of its life. */
+  const bindFacility = async (facility: Facility) => {
+    const tokens = await Promise.all(
+      [A, B, R].map(async (i) => getContractAt("ClassToken", await facility.classToken(i))),
+    );
+
+    /** Draws 600,000 and 400,000, all that the lots allow. */
+    const perform = async () => {
+      for (const [lotId, cost] of [
+        [LOT_1, COST_1],
+        [LOT_2, COST_2],
+      ] as const) {
+        await registry.connect(sponsor).offerLien(lotId, facility);
+        await facility.connect(sponsor).draw(lotId, (cost * unit * 8n) / 10n);
       }
-      await runDate(facility);
-    }
+      await facility.connect(sponsor).startPerforming();
+    };
+    /** Sends the facility cash that is not rent. */
+    const deposit = async (assets: bigint) => {
+      await asset.mint(facility, assets);
+      await facility.sync();
+    };
+    const distributeAt = async (paymentIndex: number) => {
+      await networkHelpers.time.setNextBlockTimestamp(await facility.paymentAt(paymentIndex));
+      return facility.distribute();
+    };
+    /** Runs a facility's next date, and first moves the clock there if it has not come. */
+    const runDate = async (of: Facility) => {
+      const dueAt = await of.nextPaymentAt();
+      if (BigInt(await networkHelpers.time.latest()) < dueAt) await networkHelpers.time.increaseTo(dueAt);
+      return of.distribute();
+    };
+    /** Runs dates until one misses interest that the cash does not cover, and lets the cure period pass. */
+    const enforceNow = async () => {
+      for (;;) {
+        while ((await facility.classAt(A)).missedAt === 0n) await runDate(facility);
+        // The cure period starts when the date is run.
+        await networkHelpers.time.increase(CURE_SEC + 1);
+        try {
+          await facility.declareInterestDefault(A);
+          return;
+        } catch (error) {
+          if (!String(error).includes("Facility_CashCovers")) throw error;
+        }
+        await runDate(facility);
+      }
+    };
+    const enforce = async () => {
+      await perform();
+      await enforceNow();
+    };
+    /** The interest and principal that a transaction paid to each class. */
+    const incomes = async (transaction: Promise<ContractTransactionResponse>) => {
+      const receipt = await (await transaction).wait();
+      const paid = [A, B, R].map(() => [0n, 0n] as [bigint, bigint]);
+      for (const log of receipt!.logs) {
+        const classIndex = tokens.findIndex(({ target }) => target === log.address);
+        const event = classIndex < 0 ? null : tokens[classIndex]!.interface.parseLog(log);
+        if (event?.name !== "Accrued") continue;
+        const { interestAssets, principalAssets } = event.args as unknown as Record<string, bigint>;
+        paid[classIndex]![0] += interestAssets!;
+        paid[classIndex]![1] += principalAssets!;
+      }
+      return paid;
+    };
+    return { facility, tokens, perform, deposit, distributeAt, runDate, enforceNow, enforce, incomes };
   };
-  const enforce = async () => {
-    await perform();
-    await enforceNow();
-  };
-  /** The interest and principal that a transaction paid to each class. */
-  const incomes = async (transaction: Promise<ContractTransactionResponse>) => {
-    const receipt = await (await transaction).wait();
-    const paid = [A, B, R].map(() => [0n, 0n] as [bigint, bigint]);
-    for (const log of receipt!.logs) {
-      const classIndex = tokens.findIndex(({ target }) => target === log.address);
-      const event = classIndex < 0 ? null : tokens[classIndex]!.interface.parseLog(log);
-      if (event?.name !== "Accrued") continue;
-      const { interestAssets, principalAssets } = event.args as unknown as Record<string, bigint>;
-      paid[classIndex]![0] += interestAssets!;
-      paid[classIndex]![1] += principalAssets!;
-    }
-    return paid;
+  /** Sets a lot's book value, in whole tokens. Until then it is the lot's cost. */
+  const setBook = (lotId: bigint | number, whole: bigint) => appraisal.setLotAssets(lotId, whole * unit, whole * unit);
+  /** Lets both lots lose 60 % of their cost, so that a first auction falls by half. */
+  const depreciate = async () => {
+    await setBook(LOT_1, (COST_1 * 2n) / 5n);
+    await setBook(LOT_2, (COST_2 * 2n) / 5n);
   };
   const accounts = { sponsor, alice, bob, carol, mallory, lessee: base.servicer };
   const lend = { registry, registryAdmin: manager, meters, leases, appraisal, lotIds, dealSettings };
-  const verbs = {
-    created,
-    createdWith,
-    subscribed,
-    funded,
-    perform,
-    deposit,
-    distributeAt,
-    runDate,
-    enforceNow,
-    enforce,
-    incomes,
-  };
-  return { ...base, ...accounts, ...lend, ...verbs, facility, tokens };
+  const verbs = { created, createdWith, subscribed, funded, bindFacility, setBook, depreciate };
+  return { ...base, ...accounts, ...lend, ...verbs, ...(await bindFacility(first)) };
+}
+
+/** Adds a loan to the sponsor, in funding. It lists the first lot with a new lease, and the second without one. */
+export async function listLease(w: EnforcementWorld, lessee: Signer, changed: Partial<Terms> = {}) {
+  const leaseId = await openLease(w, lessee, { payee: w.sponsor.address, ...changed });
+  const listings: { lotId: bigint; leaseId: bigint }[] = [
+    { lotId: LOT_1, leaseId },
+    { lotId: LOT_2, leaseId: 0n },
+  ];
+  const facility = await w.subscribed(await w.createdWith({ listings }, { raiseUntilAt: at("2027-01-10") }));
+  await facility.startFunding();
+  return { ...w, ...(await w.bindFacility(facility)), leaseId, listings };
 }
 
 export type EnforcementWorld = Awaited<ReturnType<typeof deployWorld>>;

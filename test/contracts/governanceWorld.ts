@@ -70,7 +70,7 @@ export async function startDeployed() {
     holdersOf: ({ role }: Restriction): string[] =>
       role in CONTRACT_ROLES
         ? CONTRACT_ROLES[role as keyof typeof CONTRACT_ROLES].map((name) => deployment.addresses[name])
-        : [cast.offices[role as Office].address],
+        : [cast.offices[role === "ENFORCER" ? "AGENT" : (role as Office)].address],
     async nowAt() {
       return ((await provider.getBlock("latest")) as Block).timestamp;
     },
@@ -158,33 +158,20 @@ export function samplesOf({ deployment, cast }: Pick<World, "deployment" | "cast
     "gate.ruleClass": { args: [facilities[0]!.classTokens[0], [100, "0x5553", 1, 1, 0]] },
     "gate.listHolder": { args: [addresses.bonds, true] },
     "gate.freeze": { args: [first, true] },
-    "facilities.create": {
-      args: nothing("facilities", "create"),
-      refusal: "Facilities_BadCounts",
-    },
-    "facilities.createWithTerms": {
-      args: nothing("facilities", "createWithTerms"),
-      refusal: "Facilities_BadCounts",
-    },
-    "facilities.createWithDebtTerms": {
-      args: nothing("facilities", "createWithDebtTerms"),
-      refusal: "Facilities_BadCounts",
-    },
     "facilities.createWithOwnership": {
       args: nothing("facilities", "createWithOwnership"),
       refusal: "Facilities_BadOwnership",
     },
     "currencies.list": { args: [addresses.asset, "0x555344", ZeroAddress, 0, 0] },
     "referenceRates.publish": { args: [id("SOFR"), 430_000] },
-    "facilities.createWithLetting": {
-      args: nothing("facilities", "createWithLetting"),
-      refusal: "Facilities_BadCounts",
-    },
     "facilities.addVersion": { args: [addresses.bonds, addresses.bonds] },
     "facilities.pause": { args: [] },
     "facilities.resume": { args: [] },
     "facility.cancel": { args: [], refusal: "Facility_WrongState" },
     "facility.standstill": { args: [DAY_SEC] },
+    "facility.offerLot": { args: [1, 1], refusal: "Facility_WrongState" },
+    "facility.accelerate": { args: [], refusal: "Facility_WrongState" },
+    "facility.releaseLost": { args: [1, 1], refusal: "Facility_NoBreach" },
     "facility.unwind": { args: [], refusal: "Facility_OtherHolders" },
     "classToken.forcedTransfer": { args: [first, second, 1] },
     "classToken.recover": { args: [first, second] },

@@ -1,9 +1,10 @@
-import { id } from "ethers";
+import { ZeroAddress, id } from "ethers";
+import type { Ownership } from "../../server/protocol/deal.ts";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import type { DealTermsStruct, Facility } from "../../types/facility/Facility.ts";
 import { deployValuation, POINTS_BPS } from "./capitalValues.ts";
 import { enforcementWorld, openLease } from "./enforcementWorld.ts";
-import { NO_DEBT_TERMS, NO_TERMS, at, DAY, US, USD } from "./facilityWorld.ts";
+import { NO_DEBT_TERMS, NO_TERMS, at, DAY, US, USD, withCallPrices } from "./facilityWorld.ts";
 import { MODEL } from "./reports.ts";
 
 // Facilities with many leased lots, for tests of what fits into a transaction.
@@ -15,7 +16,7 @@ const SLA = [
 const EARLY = { raiseUntilAt: at("2027-01-10") };
 
 /** Lots that carry a million together, each let for twenty years, and the real valuation. */
-export async function letLots(lotCount: bigint) {
+export async function letLots(lotCount: bigint, sla = SLA) {
   const w = await enforcementWorld();
   const { ethers, registry, leases, sponsor, networkHelpers } = w;
   const index = await ethers.deployContract("MockIndex");
@@ -28,7 +29,7 @@ export async function letLots(lotCount: bigint) {
     await registry.connect(sponsor).registerLot(1, id(MODEL), 8, costAssets, at("2026-12-01"), id(String(lotId)));
     await registry.attest(lotId, 3, 2n ** 40n, id("report"));
     const exit = { ...NO_CLAUSES.exit, purchaseAssets: costAssets };
-    const terms = { lotId, payee: sponsor.address, periodCount: 240, countries: [US], sla: SLA, exit };
+    const terms = { lotId, payee: sponsor.address, periodCount: 240, countries: [US], sla, exit };
     listings.push({ lotId, leaseId: await openLease(w, w.bob, terms) });
   }
   const draws = listings.map(({ lotId }) => ({ lotId, assets: (costAssets * 8n) / 10n }));
@@ -58,17 +59,29 @@ export async function letLots(lotCount: bigint) {
 
 type LetLots = Awaited<ReturnType<typeof letLots>>;
 
-/** A performing loan that lists all lots, with bonds and sixty dates. The sponsor has bought all its shares. */
-export async function listedLoan(w: LetLots): Promise<Facility> {
+/** Creates a facility that lists lots with their leases, and has bonds and sixty dates. */
+export function createListed(w: LetLots, ownership: Ownership, listings = w.listings) {
   const datesAt = Array.from({ length: 60 }, (_, month) => Date.UTC(2027, month + 1, 0) / 1000);
-  const terms = { ...NO_TERMS, listings: w.listings, datesAt, bonds: w.bonds };
-  const settings = { ...w.dealSettings, ...EARLY, ...w.valued };
-  await w.facilities.createWithOwnership(settings, terms, NO_DEBT_TERMS, false, w.carol);
+  const terms = { ...NO_TERMS, listings, datesAt, bonds: w.bonds };
+  const isPurchase = ownership === "purchase";
+  const callPricesWad = isPurchase ? datesAt.map(() => 10n ** 18n) : [];
+  const settings = { ...withCallPrices(w.dealSettings, callPricesWad), ...EARLY, ...w.valued };
+  return w.facilities.createWithOwnership(
+    settings,
+    terms,
+    NO_DEBT_TERMS,
+    isPurchase,
+    isPurchase ? ZeroAddress : w.sponsor,
+  );
+}
+
+/** A performing loan that lists all lots. The sponsor has bought all its shares. */
+export async function listedLoan(w: LetLots): Promise<Facility> {
+  await createListed(w, "loan");
   const created = (await w.facilities.queryFilter(w.facilities.filters.OwnershipSet())).at(-1);
   const facility = await w.ethers.getContractAt("Facility", created!.args.facility);
   await w.perform(facility);
 
-  await w.admit(w.sponsor.address);
   for (const [i, holder] of [w.alice, w.bob, w.carol].entries()) {
     const token = await w.ethers.getContractAt("ClassToken", await facility.classToken(i));
     await token.connect(holder).transfer(w.sponsor, await token.totalSupply());

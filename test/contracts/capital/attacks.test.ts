@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { MaxUint256 } from "ethers";
 import { capitalFixture, type CapitalFixture } from "../capitalFixture.ts";
+import { addFacility, addLot } from "../capitalMore.ts";
 import { A, B, DAY, R, RENT, UNIT } from "../capitalStage.ts";
 import { HAIRCUT_BPS } from "../capitalValues.ts";
 
@@ -184,24 +185,34 @@ describe("Capital, attacked", () => {
     }
 
     it("a lot that its lessee bought leaves the value in the same second", async () => {
-      const { mallory, leases, deal1, valuation, networkHelpers } = w;
+      const { mallory, leases, valuation, networkHelpers } = w;
       const exit = { minPeriodCount: 0n, noticeSec: 0n, renewalPeriodCount: 0n, renewalRentBps: 0n };
-      const leaseId = await w.openLease(1n, mallory, {
+      const [lotId, otherId] = [await addLot(w), await addLot(w)];
+      const leaseId = await w.openLease(lotId, mallory, {
         exit: { ...exit, terminationFeeAssets: 0n, purchaseAssets: 750_000n * UNIT },
         periodCount: 12,
       });
+      const facility = await addFacility(
+        w,
+        [lotId, otherId],
+        [
+          { lotId, leaseId },
+          { lotId: otherId, leaseId: 0n },
+        ],
+      );
+      const appraise = () => w.report().then(() => valuation.appraise(facility, [lotId, otherId]));
       await networkHelpers.time.increase(2 * DAY);
       await w.fixYesterday(200);
-      await w.appraise();
-      const before = await valuation.facilityValue(deal1.facility);
+      await appraise();
+      const before = await valuation.facilityValue(facility);
       expect(before.computedAt).to.be.above(0n);
       await leases.connect(mallory).purchase(leaseId);
-      const bought = await valuation.facilityValue(deal1.facility);
+      const bought = await valuation.facilityValue(facility);
       expect(bought.computedAt).to.equal(0n);
-      await w.appraise();
-      const after = await valuation.facilityValue(deal1.facility);
-      // The value consists of the purchase price and the other lot, less nine fixed fees. The bought lot adds nothing.
-      const other = (500_000n * UNIT * 99n * (10_000n - HAIRCUT_BPS)) / 1_000_000n - 4_500n * UNIT;
+      await appraise();
+      const after = await valuation.facilityValue(facility);
+      // The value consists of the purchase price and the other lot, less ten fixed fees. The bought lot adds nothing.
+      const other = (625_000n * UNIT * 99n * (10_000n - HAIRCUT_BPS)) / 1_000_000n - 5_000n * UNIT;
       expect(after.exitAssets).to.be.within(750_000n * UNIT + other, 751_000n * UNIT + other);
     });
   });

@@ -73,7 +73,7 @@ describe("ComputeMarket: hours of a pledged lot", () => {
     const seriesId = await sold(LATE);
     await openLease(s, s.carol, { startAt: at("2027-07-01") });
     await offer();
-    await s.facility.connect(s.alice).buyLet(LOT_1, COST_1 * USD);
+    await s.facility.connect(s.alice).buySeen(LOT_1, COST_1 * USD, true, await s.facility.offerHash(LOT_1));
     await expect(s.market.declareVoid(seriesId)).to.emit(s.market, "SeriesEnded");
   });
 

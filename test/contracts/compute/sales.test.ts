@@ -234,15 +234,7 @@ describe("ComputeMarket: sales", () => {
     it("must meet the rules for lettings of the facility that holds the lien", async () => {
       const seriesId = await s.issue();
       const rules = { minRentBps: 1_000, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
-      const settings = { ...s.dealSettings, raiseUntilAt: hour(0) };
-      const ruled = await s.ethers.getContractAt(
-        "Facility",
-        await s.facilities.createWithLetting.staticCall(settings, rules),
-      );
-      await s.facilities.createWithLetting(settings, rules);
-      await s.asset.connect(s.alice).approve(ruled, s.ethers.MaxUint256);
-      for (const [i, { terms }] of settings.classes.entries())
-        await ruled.connect(s.alice).subscribe(i, terms.targetAssets);
+      const ruled = await s.subscribed(await s.createdWith({ letting: rules }, { raiseUntilAt: hour(0) }));
       await ruled.startFunding();
       await s.registry.connect(s.sponsor).offerLien(LOT_1, ruled);
       await ruled.connect(s.sponsor).draw(LOT_1, USD);

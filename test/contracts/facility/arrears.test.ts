@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { A, B, LOT_1, LOT_2, R, loanWorld } from "../enforcementWorld.ts";
+import { A, B, LOT_1, LOT_2, R, enforcementWorld } from "../enforcementWorld.ts";
 import {
   BALLOON,
   DAY,
@@ -76,7 +76,7 @@ describe("Facility: a senior class that is behind its schedule", () => {
   });
 
   it("cannot while a more senior class is owed anything", async () => {
-    const w = await loanWorld();
+    const w = await enforcementWorld();
     await w.perform();
     await w.distributeAt(0);
     await w.networkHelpers.time.increase(HALF_YEAR);
@@ -193,9 +193,10 @@ describe("Facility: a residual class that is unpaid after the seniors", () => {
 
 describe("Facility: an auction in enforcement, while cash covers all classes", () => {
   it("starts from the top again, because nobody could buy meanwhile", async () => {
-    const w = await loanWorld();
+    const w = await enforcementWorld();
     const { facility, networkHelpers } = w;
     await w.enforce();
+    await w.depreciate();
     expect(await facility.forcedPriceAssets(LOT_1)).to.equal(2n ** 256n - 1n);
     await facility.startAuction(LOT_1);
     expect(await facility.forcedPriceAssets(LOT_1)).to.equal(600_000n * USD);

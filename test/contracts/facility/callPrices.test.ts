@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { MaxUint256 } from "ethers";
-import { A, B, LOT_1, LOT_2, R, loanWorld } from "../enforcementWorld.ts";
+import { seatAgent } from "../agentSeat.ts";
+import { A, B, LOT_1, LOT_2, R, enforcementWorld } from "../enforcementWorld.ts";
 import { DAY, FIRST_PAYMENT_AT, USD, at, createWorld } from "../facilityWorld.ts";
 
 const PERCENT = 10n ** 16n;
@@ -11,7 +12,7 @@ const MOST_ENTRIES = 600;
  * are appraised at nothing.
  */
 async function tabledLoan(scheduledWad: bigint[], raisedPercent = 100n) {
-  const w = await loanWorld({ minCoverageBps: 9_000 });
+  const w = await enforcementWorld({ minCoverageBps: 9_000 });
   const { registry, sponsor, appraisal, asset } = w;
   const { time } = w.networkHelpers;
   const classes = w.dealSettings.classes.map(({ terms, ...names }, i) => ({
@@ -118,7 +119,8 @@ describe("Facility: a table of call prices", () => {
     await w.time.increaseTo(dayAt);
     await w.appraisal.setCoverage(LOT_2, dayAt, 0);
     await w.facility.declareCoverage(LOT_2, dayAt);
-    await w.facility.connect(w.sponsor).releaseLost(LOT_2, MaxUint256);
+    await w.asset.connect(w.mallory).approve(w.facility, MaxUint256);
+    await (await seatAgent(w, w.facility, w.mallory)).call("releaseLost", LOT_2, MaxUint256);
     await w.appraise(0n);
     expect(await w.facility.redemptionAssets()).to.equal(1_800_000n * USD);
   });

@@ -12,6 +12,7 @@ const FILE = {
     { name: "Trustee", collectionsBps: "1%" },
   ],
   callableMonth: 1,
+  callPricesBps: [10_000],
 };
 
 /** Pays a deal off after its first date. A rest of its first rent comes afterwards, and then it closes. */
@@ -39,10 +40,5 @@ describe("Facility: the fees at the close", () => {
     expect(await closeWith(w, 0n)).to.deep.equal([[], 0n]);
     expect(await closeWith(w, 1n)).to.deep.equal([[1n], 0n]);
     expect(await closeWith(w, 1_000_099n)).to.deep.equal([[1_000_099n], 100_009n + 10_000n]);
-  });
-
-  it("are none without a declared owner, as in earlier versions", async () => {
-    const { ownership: _, ...file } = FILE;
-    expect(await closeWith(await dealWorld(file), 1_000_099n)).to.deep.equal([[], 0n]);
   });
 });

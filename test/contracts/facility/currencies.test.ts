@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { hexlify, id, toUtf8Bytes, ZeroAddress } from "ethers";
 import { deployIndex, deployValuation } from "../capitalValues.ts";
-import { A, loanWorld, LOT_1 } from "../enforcementWorld.ts";
-import { at, DAY, USD } from "../facilityWorld.ts";
+import { A, enforcementWorld, LOT_1 } from "../enforcementWorld.ts";
+import { at, DAY, USD, subscribeFor } from "../facilityWorld.ts";
 import { down } from "../remainder.ts";
 import { MODEL } from "../reports.ts";
 
@@ -13,7 +13,7 @@ const priceAt = (yen: number) => 1e8 / yen;
 
 /** A facility in funding, in a yen token at 160 to the dollar. Its first lot cost $750,000 and keeps half of that. */
 async function stage() {
-  const w = await loanWorld();
+  const w = await enforcementWorld();
   const { ethers, registry, leases, meters, sponsor, alice, dealSettings } = w;
   const { time } = w.networkHelpers;
   const authority = await w.manager.getAddress();
@@ -42,7 +42,7 @@ async function stage() {
   );
   await yen.mint(alice, 10n ** 30n);
   await yen.connect(alice).approve(facility, ethers.MaxUint256);
-  for (const [i, { terms }] of classes.entries()) await facility.connect(alice).subscribe(i, terms.targetAssets);
+  for (const [i, { terms }] of classes.entries()) await subscribeFor(w, facility, alice, i, terms.targetAssets);
   await facility.startFunding();
   await registry.connect(sponsor).offerLien(LOT_1, facility);
   const draw = (assets: bigint) => facility.connect(sponsor).draw(LOT_1, assets);
@@ -103,9 +103,10 @@ describe("Currencies", () => {
     await runDate(facility);
     await time.increase(6 * DAY);
     await facility.declareInterestDefault(A);
+    // At 200 yen the lot cost 150 million. The auction falls from 80 % of that to the book value, which is half.
     await expect(facility.startAuction(LOT_1))
       .to.emit(facility, "AuctionStarted")
-      .withArgs(LOT_1, 120_000_000n * YEN, 60_000_000n * YEN);
+      .withArgs(LOT_1, 120_000_000n * YEN, 75_000_000n * YEN);
     await expect(facility.connect(alice).buy(LOT_1, 120_000_000n * YEN)).to.emit(facility, "LotSold");
   });
 

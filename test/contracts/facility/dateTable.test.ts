@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { A, LOT_1, loanWorld, type EnforcementWorld } from "../enforcementWorld.ts";
-import { NO_TERMS, at, BALLOON, DAY, USD } from "../facilityWorld.ts";
+import { A, LOT_1, enforcementWorld, type EnforcementWorld } from "../enforcementWorld.ts";
+import { at, BALLOON, DAY, USD } from "../facilityWorld.ts";
 import { setUpOnce } from "../setUpOnce.ts";
 
 const FIRST_AT = at("2027-01-31");
@@ -9,7 +9,7 @@ const QUARTERS = ["2027-01-31", "2027-04-30", "2027-08-02", "2027-10-31T15:00:00
 describe("Facility: a table of payment dates", () => {
   let w: EnforcementWorld;
 
-  const renewed = setUpOnce(loanWorld);
+  const renewed = setUpOnce(enforcementWorld);
   beforeEach(async () => {
     w = await renewed();
   });
@@ -21,8 +21,7 @@ describe("Facility: a table of payment dates", () => {
       one.terms.kind === 0 ? { ...one, terms: { ...one.terms, ...changed } } : one,
     ),
   });
-  const create = (datesAt: number[], changed?: object) =>
-    w.facilities.createWithTerms({ ...w.dealSettings, ...withSeniors(changed) }, { ...NO_TERMS, datesAt });
+  const create = (datesAt: number[], changed?: object) => w.createdWith({ datesAt }, withSeniors(changed));
   const refuses = (datesAt: number[], changed?: object) =>
     expect(create(datesAt, changed))
       .to.be.revertedWithCustomError(w.facilities, "Facilities_BadDate")

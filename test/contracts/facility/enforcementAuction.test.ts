@@ -11,7 +11,7 @@ import {
   LOT_1,
   LOT_2,
   RENT,
-  loanWorld,
+  enforcementWorld,
   openLease,
   settle,
   type EnforcementWorld,
@@ -23,13 +23,14 @@ describe("Facility: the sale of lots in enforcement", () => {
   let start: bigint;
   let floor: bigint;
 
-  const renewed = setUpOnce(loanWorld);
+  const renewed = setUpOnce(enforcementWorld);
   beforeEach(async () => {
     w = await renewed();
     start = (COST_1 * w.unit * BigInt(AUCTION.startBps)) / 10_000n;
-    floor = (start * BigInt(AUCTION.floorBps)) / 10_000n;
+    floor = (COST_1 * w.unit * 2n) / 5n; // the book value
   });
 
+  const enforce = () => w.enforce().then(w.depreciate);
   const duration = BigInt(AUCTION.durationSec);
   const now = async () => BigInt(await w.networkHelpers.time.latest());
   const nextAt = (timeAt: bigint) => w.networkHelpers.time.setNextBlockTimestamp(timeAt);
@@ -48,8 +49,9 @@ describe("Facility: the sale of lots in enforcement", () => {
         w.facility,
         "Facility_SeniorsOwed",
       );
-      const e = await loanWorld();
+      const e = await enforcementWorld();
       await e.enforce();
+      await e.depreciate();
       expect(await e.facility.state()).to.equal(ENFORCING);
       await expect(e.facility.startAuction(9n))
         .to.be.revertedWithCustomError(e.facility, "Facility_NotPledged")
@@ -60,7 +62,7 @@ describe("Facility: the sale of lots in enforcement", () => {
     });
 
     it("with no bid the lot is put up again from the last floor, not a second before the duration is over", async () => {
-      await w.enforce();
+      await enforce();
       const startedAt = await up();
       await nextAt(startedAt + duration - 1n);
       await expect(w.facility.startAuction(LOT_1))
@@ -69,12 +71,13 @@ describe("Facility: the sale of lots in enforcement", () => {
       await nextAt(startedAt + duration);
       await expect(w.facility.startAuction(LOT_1))
         .to.emit(w.facility, "AuctionStarted")
-        .withArgs(LOT_1, floor, floor / 2n);
+        .withArgs(LOT_1, floor, (floor * 4n) / 5n);
     });
 
     it("never falls below one unit, however often nobody bids, and is sold for it in the end", async () => {
-      await w.enforce();
-      for (let startedAt = await up(), times = 0; times < 42; times++) {
+      await enforce();
+      await w.appraisal.setLotAssets(LOT_1, 0n, 3n);
+      for (let startedAt = await up(), times = 0; times < 4; times++) {
         await w.networkHelpers.time.increaseTo(startedAt + duration);
         startedAt = await up();
       }
@@ -86,7 +89,7 @@ describe("Facility: the sale of lots in enforcement", () => {
     });
 
     it("sells nothing while the cash covers what the seniors are owed and the residual is to be repaid, to the unit", async () => {
-      await w.enforce();
+      await enforce();
       const startedAt = await up();
       const owedAt = async (timeAt: bigint) => {
         const snapshot = await w.networkHelpers.takeSnapshot();
@@ -117,7 +120,7 @@ describe("Facility: the sale of lots in enforcement", () => {
 
   describe("the price", () => {
     it("falls in a straight line from start to floor, rounded up, and stays there", async () => {
-      await w.enforce();
+      await enforce();
       const startedAt = await up();
       expect(await w.facility.auctionPriceAssets(LOT_1)).to.equal(start);
       for (const elapsed of [1n, 77n, duration / 2n, duration - 1n, duration, duration + 1n, 10n * duration]) {
@@ -128,7 +131,7 @@ describe("Facility: the sale of lots in enforcement", () => {
     });
 
     it("is none for a lot that was never put up, and for one that is sold", async () => {
-      await w.enforce();
+      await enforce();
       for (const call of [
         () => w.facility.auctionPriceAssets(LOT_1),
         () => w.facility.connect(w.alice).buy(LOT_1, start),
@@ -150,7 +153,7 @@ describe("Facility: the sale of lots in enforcement", () => {
 
   describe("buy", () => {
     it("one bid gets the lot, free of the lien, at the current price; the proceeds are not rent", async () => {
-      await w.enforce();
+      await enforce();
       const startedAt = await up();
       await nextAt(startedAt + duration / 4n);
       const price = start - (start - floor) / 4n;
@@ -168,7 +171,7 @@ describe("Facility: the sale of lots in enforcement", () => {
     });
 
     it("refuses a bid below the price, even by one unit, and accepts one at the price", async () => {
-      await w.enforce();
+      await enforce();
       const startedAt = await up();
       const priceAt = (elapsed: bigint) => start - ((start - floor) * elapsed) / duration;
       for (const [elapsed, maxAssets] of [
@@ -187,7 +190,7 @@ describe("Facility: the sale of lots in enforcement", () => {
     });
 
     it("refuses a bidder without a credential or with an expired one; the next bidder is not held up", async () => {
-      await w.enforce();
+      await enforce();
       await up();
       await expect(w.facility.connect(w.mallory).buy(LOT_1, start))
         .to.be.revertedWithCustomError(w.facility, "Facility_NotVerified")
@@ -204,7 +207,7 @@ describe("Facility: the sale of lots in enforcement", () => {
     });
 
     it("a bidder who cannot pay gets nothing", async () => {
-      await w.enforce();
+      await enforce();
       await up();
       await w.asset.connect(w.alice).approve(w.facility, 0n);
       await expect(w.facility.connect(w.alice).buy(LOT_1, start)).to.be.revertedWithCustomError(
@@ -216,7 +219,7 @@ describe("Facility: the sale of lots in enforcement", () => {
     });
 
     it("sells each lot by itself: the other's auction goes on", async () => {
-      await w.enforce();
+      await enforce();
       await up(LOT_1);
       const startedAt = await up(LOT_2);
       await w.facility.connect(w.alice).buy(LOT_1, start);
@@ -232,6 +235,7 @@ describe("Facility: the sale of lots in enforcement", () => {
       const leaseId = await openLease(w, w.lessee);
       await settle(w, leaseId, 0n);
       await w.enforceNow();
+      await w.depreciate();
       await up();
       await w.facility.connect(w.alice).buy(LOT_1, start);
       expect(await w.leases.payeeOf(leaseId)).to.equal(w.alice.address);

@@ -9,7 +9,7 @@ import {
   LOT_2,
   R,
   RENT,
-  loanWorld,
+  enforcementWorld,
   openLease,
   settle,
   type EnforcementWorld,
@@ -22,7 +22,7 @@ const YEAR_SEC = 365n * 86_400n;
 describe("Facility: who is paid in enforcement, and what is lost", () => {
   let w: EnforcementWorld;
 
-  const renewed = setUpOnce(loanWorld);
+  const renewed = setUpOnce(enforcementWorld);
   beforeEach(async () => {
     w = await renewed();
   });
@@ -134,11 +134,13 @@ describe("Facility: who is paid in enforcement, and what is lost", () => {
   describe("close with loss", () => {
     it("adds interest to the second, pays once more by the list, and writes off what is left of each class", async () => {
       await w.enforce();
+      await w.depreciate();
       const start = (COST_1 * w.unit * BigInt(AUCTION.startBps)) / 10_000n;
       await sell(LOT_1);
-      // The second lot goes for its floor, 200,000: 800,000 less than the 808,500 and more that the seniors are owed.
+      // The second lot goes for half its start, 200,000: 800,000 less than the 808,500 and more that the seniors are owed.
+      await w.setBook(LOT_2, 0n);
       await w.facility.startAuction(LOT_2);
-      await w.networkHelpers.time.increase(AUCTION.durationSec);
+      await w.networkHelpers.time.increase(AUCTION.durationSec / 2);
       await w.facility.connect(w.bob).buy(LOT_2, 200_000n * w.unit);
       // The two sales are all the cash there is. The first fetched slightly less than its start, since the price had
       // fallen.

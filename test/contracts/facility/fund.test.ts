@@ -110,6 +110,21 @@ describe("Facility: funding", () => {
       expect(await w.facility.state()).to.equal(PERFORMING);
     });
 
+    for (const [firstPaymentAt, endAt] of [
+      [at("2027-01-20"), at("2027-01-20")],
+      [at("2027-06-30"), at("2027-01-31")],
+    ] as const)
+      it(`is open to anyone ${firstPaymentAt === endAt ? "on an early first date" : "after 31 days of funding"}`, async () => {
+        const { facility, sponsor, fund, offerLot, networkHelpers } = await createWorld({ firstPaymentAt });
+        await fund();
+        await offerLot();
+        await facility.connect(sponsor).draw(LOT, 1n);
+        await networkHelpers.time.setNextBlockTimestamp(endAt - 1);
+        await expect(facility.startPerforming()).to.be.revertedWithCustomError(facility, "Facility_CannotPerform");
+        await networkHelpers.time.setNextBlockTimestamp(endAt);
+        await facility.startPerforming();
+      });
+
     it("is open only to the sponsor while escrow is left, and to anyone from the first payment date on", async () => {
       await draw(1n);
       await expect(w.facility.connect(w.mallory).startPerforming())
@@ -164,18 +179,6 @@ describe("Facility: funding", () => {
       await w.facility.connect(w.sponsor).startPerforming();
       await expect(draw(1n)).to.be.revertedWithCustomError(w.facility, "Facility_WrongState").withArgs(PERFORMING);
     });
-  });
-
-  it("draws nothing beside leases that cannot tell rent from prices, so the escrow can be refunded", async () => {
-    const older = await createWorld({ change: (settings) => ({ ...settings, leases: settings.gate }) });
-    await older.fund();
-    await older.offerLot();
-    await expect(older.facility.connect(older.sponsor).refinance(older.target, []))
-      .to.be.revertedWithCustomError(older.facility, "Facility_Foreign")
-      .withArgs(older.gate);
-    await expect(older.facility.connect(older.sponsor).draw(LOT, 1n))
-      .to.be.revertedWithCustomError(older.facility, "Facility_Foreign")
-      .withArgs(older.gate);
   });
 
   describe("interest while funding", () => {

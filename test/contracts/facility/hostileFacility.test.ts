@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { A, LOT_1, LOT_2, loanWorld, openLease, settle, type EnforcementWorld } from "../enforcementWorld.ts";
+import { A, LOT_1, LOT_2, enforcementWorld, openLease, settle, type EnforcementWorld } from "../enforcementWorld.ts";
 import { describeOverHostileTokens } from "./hostileHabits.ts";
 import { FACILITY_VERBS } from "../hostileStage.ts";
 
@@ -7,7 +7,7 @@ describeOverHostileTokens("Facility", FACILITY_VERBS, moneyVerbs);
 
 describe("Facility: one party that the token froze", () => {
   it("holds up nobody: dates are run, the others are paid, and its own money waits", async () => {
-    const w = await loanWorld();
+    const w = await enforcementWorld();
     const { asset, facility, tokens, alice, bob, carol, lessee, sponsor, unit } = w;
     await w.perform();
     for (const party of [alice, lessee]) await asset.setBlacklisted(party, true);
@@ -36,7 +36,7 @@ describe("Facility: the decimals of its token", () => {
   for (const decimals of [8, 18]) {
     for (const verb of FACILITY_VERBS) {
       it(`${verb.name} in a token of ${decimals} decimals`, async () => {
-        const w = await loanWorld({}, decimals);
+        const w = await enforcementWorld({}, decimals);
         const { place, books, run } = await verb.ready(w);
         await run();
         expect(await w.asset.balanceOf(place)).to.be.at.least((await books()).ledger);
@@ -63,7 +63,6 @@ function moneyVerbs({ facility, alice }: EnforcementWorld): string[] {
     face.encodeFunctionData("completePurchase", [LOT_1]),
     face.encodeFunctionData("startAuction", [LOT_2]),
     face.encodeFunctionData("buy", [LOT_2, 2n ** 128n]),
-    face.encodeFunctionData("buyLet", [LOT_2, 2n ** 128n]),
     face.encodeFunctionData("buySeen", [LOT_2, 2n ** 128n, false, new Uint8Array(32)]),
     face.encodeFunctionData("redeem", [[LOT_1], 1n]),
     face.encodeFunctionData("close"),

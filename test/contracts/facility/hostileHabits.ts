@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { id } from "ethers";
 import { Payments__factory } from "../../../types/factories/facility/Payments__factory.ts";
-import { loanWorld, type EnforcementWorld } from "../enforcementWorld.ts";
+import { enforcementWorld, type EnforcementWorld } from "../enforcementWorld.ts";
 import type { Ready, Verb } from "../hostileStage.ts";
 
 // Runs every verb of a table against every fault that a settlement token may have.
@@ -52,7 +52,7 @@ function describeVerb(verb: Verb, doors: (w: EnforcementWorld) => readonly strin
   let snapshot: Awaited<ReturnType<EnforcementWorld["networkHelpers"]["takeSnapshot"]>>;
 
   before(async () => {
-    w = await (verb.world ?? loanWorld)();
+    w = await (verb.world ?? enforcementWorld)();
     ready = await verb.ready(w);
     runAt = (await w.networkHelpers.time.latest()) + 600;
     snapshot = await w.networkHelpers.takeSnapshot();

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { A } from "../enforcementWorld.ts";
 import { at, USD } from "../facilityWorld.ts";
-import { letLots, listedLoan, withSuccessor } from "../letLotsWorld.ts";
+import { createListed, letLots, listedLoan, withSuccessor } from "../letLotsWorld.ts";
 
 // Ethereum allows a transaction 2^24 gas (EIP-7825), and so does the chain of these tests: a verb that needs more
 // reverts.
@@ -25,6 +25,11 @@ describe("Facility: the gas of one transaction", () => {
     await expect(w.createdWith({ listings }, { raiseUntilAt: at("2027-02-20"), firstPaymentAt: at("2027-03-31") }))
       .to.be.revertedWithCustomError(w.facilities, "Facilities_BadListing")
       .withArgs(100, 101, 0);
+  });
+
+  it("is enough to list 94 let lots in a purchase, with sixty dates and sixty call prices", async () => {
+    const w = await letLots(94n, []);
+    await expect(createListed(w, "purchase")).to.emit(w.facilities, "OwnershipSet");
   });
 
   for (const [lotCount, isBonded] of [

@@ -2,16 +2,7 @@ import { expect } from "chai";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import { domainOf, STEPPED_TYPES, type Terms } from "../leasesStage.ts";
 import { at, DAY } from "../facilityWorld.ts";
-import {
-  COST_1,
-  LOT_1,
-  LOT_2,
-  RENT,
-  enforcementWorld,
-  loanWorld,
-  signTerms,
-  type EnforcementWorld,
-} from "../enforcementWorld.ts";
+import { COST_1, LOT_1, LOT_2, RENT, enforcementWorld, signTerms, type EnforcementWorld } from "../enforcementWorld.ts";
 import { setUpOnce } from "../setUpOnce.ts";
 
 // A facility's rules for lettings bind its sponsor. The sponsor can neither let a pledged lot on terms that break them,
@@ -25,18 +16,10 @@ describe("Facility: rules for lettings", () => {
 
   /** A funded facility with rules for lettings. */
   const ruled = async () => {
-    const { facilities, dealSettings, alice, bob, carol } = w;
     const now = await w.networkHelpers.time.latest();
-    const settings = { ...dealSettings, raiseUntilAt: now + DAY, firstPaymentAt: at("2027-01-31") };
-    const address = await facilities.createWithLetting.staticCall(settings, RULES);
-    await expect(facilities.createWithLetting(settings, RULES))
-      .to.emit(facilities, "LettingRuled")
-      .withArgs(address, Object.values(RULES));
-    const facility = await w.ethers.getContractAt("Facility", address);
-    for (const [i, holder] of [alice, bob, carol].entries()) {
-      await w.asset.connect(holder).approve(facility, 2n ** 200n);
-      await facility.connect(holder).subscribe(i, dealSettings.classes[i]!.terms.targetAssets);
-    }
+    const facility = await w.subscribed(await w.createdWith({ letting: RULES }, { raiseUntilAt: now + DAY }));
+    const [published] = await w.facilities.queryFilter(w.facilities.filters.LettingRuled(facility));
+    expect([...published!.args[1]]).to.deep.equal(Object.values(RULES));
     await facility.startFunding();
     w.facility = facility;
   };
@@ -49,7 +32,7 @@ describe("Facility: rules for lettings", () => {
     return w.leases.connect(w.sponsor).open(terms, signature);
   };
 
-  const renewed = setUpOnce(loanWorld);
+  const renewed = setUpOnce(enforcementWorld);
   beforeEach(async () => {
     w = await renewed();
     yearAssets = (COST_1 * w.unit) / 5n;
@@ -160,20 +143,15 @@ describe("Facility: rules for lettings", () => {
       .withArgs(LOT_1, 12n * baseRentAssets, yearAssets);
   });
 
-  it("has none unless they were agreed on, and nobody sets them later", async () => {
+  it("has none unless they were agreed on", async () => {
     const plain = await enforcementWorld();
     expect([...(await plain.facility.lettingRules())]).to.deep.equal([0n, 0n, 0n, 0n]);
-    for (const caller of [plain.sponsor, plain.admin])
-      await expect(plain.facility.connect(caller).setLetting(RULES)).to.be.revertedWithCustomError(
-        plain.facility,
-        "Facility_Foreign",
-      );
   });
 });
 
 describe("Facilities: units", () => {
   it("must match those of the first facility, or a cost in other units would carry any draw", async () => {
-    const w = await loanWorld();
+    const w = await enforcementWorld();
     const coin = await w.ethers.deployContract("MockCoin", [18]);
     const now = await w.networkHelpers.time.latest();
     const dates = { raiseUntilAt: now + DAY, firstPaymentAt: at("2027-01-31") };

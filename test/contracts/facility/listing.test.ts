@@ -2,8 +2,8 @@ import { expect } from "chai";
 import { id } from "ethers";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import type { Facility } from "../../../types/facility/Facility.ts";
-import { A, LOT_1, LOT_2, RENT, loanWorld, openLease, settle } from "../enforcementWorld.ts";
-import { NO_TERMS, at, DAY, USD } from "../facilityWorld.ts";
+import { A, LOT_1, LOT_2, RENT, enforcementWorld, openLease, settle } from "../enforcementWorld.ts";
+import { at, createFacility, DAY, USD } from "../facilityWorld.ts";
 import { MODEL } from "../reports.ts";
 import { setUpOnce } from "../setUpOnce.ts";
 
@@ -13,7 +13,7 @@ const ANY_PRICE = 2n ** 100n;
 
 /** A facility in funding that lists the first lot with Bob's lease, and the second without one. */
 async function listingWorld() {
-  const w = await loanWorld();
+  const w = await enforcementWorld();
   const { sponsor, registry } = w;
   const exit = { ...NO_CLAUSES.exit, purchaseAssets: OPTION };
   const leaseId = await openLease(w, w.bob, { payee: sponsor.address, exit });
@@ -43,9 +43,8 @@ describe("Facility: listed lots and leases", () => {
     w = await renewed();
   });
 
-  describe("createWithTerms", () => {
-    const create = (listings: typeof w.listings, changed = {}) =>
-      w.facilities.createWithTerms({ ...w.dealSettings, ...LATER, ...changed }, { ...NO_TERMS, listings });
+  describe("the creation", () => {
+    const create = (listings: typeof w.listings, changed = {}) => w.createdWith({ listings }, { ...LATER, ...changed });
     const refuses = async (listings: typeof w.listings, changed = {}) => {
       const { lotId, leaseId } = listings.at(-1)!;
       await expect(create(listings, changed))
@@ -105,18 +104,6 @@ describe("Facility: listed lots and leases", () => {
       await w.leases.connect(w.bob).terminate(w.leaseId);
       await refuses([w.listings[0]!]);
     });
-
-    it("refuses an auction of less than a day", async () => {
-      const auction = { ...w.dealSettings.auction, durationSec: DAY - 1 };
-      await expect(create([], { auction })).to.be.revertedWithCustomError(w.facilities, "Facilities_BadAuction");
-      await create([], { auction: { ...auction, durationSec: DAY } });
-    });
-
-    it("leaves nobody else a way to set terms", async () => {
-      await expect(w.facility.setTerms(NO_TERMS))
-        .to.be.revertedWithCustomError(w.facility, "Facility_Foreign")
-        .withArgs(w.admin);
-    });
   });
 
   describe("a draw", () => {
@@ -124,6 +111,26 @@ describe("Facility: listed lots and leases", () => {
       await w.registry.connect(w.sponsor).registerLot(1, id(MODEL), 8, USD, 1, id("another"));
       await w.registry.attest(3, 3, 2n ** 40n, id("report"));
       await expect(w.draw(3n, 1n)).to.be.revertedWithCustomError(w.facility, "Facility_NotListed").withArgs(3);
+    });
+
+    it("is refused on a lot that the loan's borrower does not operate", async () => {
+      const address = await createFacility(w.facilities, { ...w.dealSettings, ...LATER }, w.carol, {
+        listings: w.listings,
+      });
+      const loan = await w.subscribed(await w.ethers.getContractAt("Facility", address));
+      await loan.startFunding();
+      for (const lotId of [LOT_1, LOT_2])
+        await expect(w.draw(lotId, 1n, loan))
+          .to.be.revertedWithCustomError(loan, "Facility_NotOperator")
+          .withArgs(lotId, w.carol);
+    });
+
+    it("asks who operates the lot at the draw, not at the listing", async () => {
+      await w.registry.connect(w.sponsor).passLot(LOT_2, w.carol);
+      await w.registry.connect(w.carol).offerLien(LOT_2, w.facility);
+      await expect(w.facility.connect(w.sponsor).draw(LOT_2, 1n))
+        .to.be.revertedWithCustomError(w.facility, "Facility_NotOperator")
+        .withArgs(LOT_2, w.sponsor);
     });
 
     for (const [what, end] of [
@@ -199,16 +206,20 @@ describe("Facility: listed lots and leases", () => {
       expect(await w.leases.payeeOf(subordinateId)).to.equal(w.alice);
     });
 
-    it("by buyLet keeps a subordinate lease, which pays the buyer", async () => {
+    it("by buySeen can keep a subordinate lease, which pays the buyer", async () => {
       const subordinateId = await enforce();
-      await expect(w.facility.connect(w.alice).buyLet(LOT_2, ANY_PRICE)).to.emit(w.leases, "Foreclosed");
+      const seenHash = await w.facility.offerHash(LOT_2);
+      await expect(w.facility.connect(w.alice).buySeen(LOT_2, ANY_PRICE, true, seenHash)).to.emit(
+        w.leases,
+        "Foreclosed",
+      );
       expect(await endOf(subordinateId)).to.equal(0n);
       await settle(w, subordinateId, 0n);
       expect(await w.leases.receivableAssets(w.alice, w.asset)).to.equal(RENT);
     });
   });
 
-  it("a refinancing must list the listed lease again", async () => {
+  it("a refinancing must list the listed lease again, and be a loan to the lots' operator", async () => {
     await w.perform();
     await w.asset.mint(w.facility, 100_000n * USD);
     await w.facility.sync();
@@ -216,9 +227,10 @@ describe("Facility: listed lots and leases", () => {
     await w.networkHelpers.time.increaseTo(at("2027-02-15"));
     const value = { valueAssets: 0n, hardwareAssets: 0n, computedAt: at("2027-02-15"), maxAgeSec: DAY };
     await w.appraisal.setValue(w.facility, value);
-    const refinance = async (listings: typeof w.listings) => {
+    const refinance = async (listings: typeof w.listings, borrower = w.sponsor) => {
       const dates = { raiseUntilAt: at("2027-02-20"), firstPaymentAt: at("2027-03-31") };
-      const next = await w.subscribed(await w.createdWith({ listings }, dates));
+      const address = await createFacility(w.facilities, { ...w.dealSettings, ...dates }, borrower, { listings });
+      const next = await w.subscribed(await w.ethers.getContractAt("Facility", address));
       await next.startFunding();
       return next.connect(w.sponsor).refinance(w.facility, [
         { lotId: LOT_1, assets: 600_000n * USD },
@@ -230,6 +242,9 @@ describe("Facility: listed lots and leases", () => {
         .to.be.revertedWithCustomError(w.facility, "Facility_LeaseNotListed")
         .withArgs(LOT_1, w.leaseId);
     }
+    await expect(refinance(w.listings, w.carol))
+      .to.be.revertedWithCustomError(w.facility, "Facility_NotOperator")
+      .withArgs(LOT_1, w.carol);
     await expect(refinance(w.listings)).to.emit(w.facility, "Redeemed");
   });
 });

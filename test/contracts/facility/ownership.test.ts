@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { MaxUint256, ZeroAddress } from "ethers";
-import { A, AUCTION, R, openLease } from "../enforcementWorld.ts";
+import { A, AUCTION, ENFORCING, R, openLease } from "../enforcementWorld.ts";
 import { NO_DEBT_TERMS, NO_TERMS, at, DAY, USD } from "../facilityWorld.ts";
 import { ownedWorld, type OwnedWorld } from "../ownedWorld.ts";
 import { setUpOnce } from "../setUpOnce.ts";
@@ -18,12 +18,13 @@ describe("Facility: a purchase", () => {
       .withArgs(lotId, start * USD, floor * USD);
   /** Repays the seniors, and some or all of the residual class, with a gift. */
   const repay = async (whole = 2_000_000n) => {
+    await w.endSecondLease();
     await w.gift(whole);
     await w.time.increaseTo((await w.facility.paymentAt(11)) + BigInt(16 * DAY));
     for (let date = 0; date < 12; date++) await w.facility.distribute();
   };
 
-  it("lists its lots and has no borrower, while a loan has one; nobody can change that", async () => {
+  it("lists its lots and has no borrower, while a loan has one", async () => {
     const { facilities, facility, sponsor, listings } = w;
     const create = (listed: typeof listings, isPurchase: boolean, borrower: string) =>
       facilities.createWithOwnership(
@@ -45,11 +46,10 @@ describe("Facility: a purchase", () => {
       .to.emit(facilities, "OwnershipSet")
       .withArgs(Boolean, false, sponsor.address);
     expect([await facility.isPurchase(), await facility.borrower()]).to.deep.equal([true, ZeroAddress]);
-    expect([await w.undeclared.isPurchase(), await w.undeclared.borrower()]).to.deep.equal([false, ZeroAddress]);
-    await w.refuses(w.own.setOwnership(sponsor), "Foreign");
   });
 
   it("sells no lot while the seniors are owed", async () => {
+    await w.endSecondLease();
     await w.endLease();
     for (const lotId of [1, 2]) await w.refuses(w.facility.startAuction(lotId), "SeniorsOwed");
   });
@@ -68,7 +68,7 @@ describe("Facility: a purchase", () => {
     await w.facility.startAuction(2);
     const seenHash = await w.facility.offerHash(2);
     const leaseId = await openLease(w, w.bob, { lotId: 2n, periodCount: 120 });
-    await w.refuses(buyer.buyLet(2, MaxUint256), "LotLeased").withArgs(2, leaseId);
+    await w.refuses(buyer.buySeen(2, MaxUint256, true, seenHash), "LotLeased").withArgs(2, leaseId);
     await expect(buyer.buySeen(2, MaxUint256, false, seenHash)).to.emit(w.leases, "SubordinateEnded");
     expect(await w.leases.foreclosureCount(2)).to.equal(0n);
     expect(await w.facility.recourseAssets()).to.equal(0n);
@@ -101,11 +101,15 @@ describe("Facility: a purchase", () => {
   it("sells every lot in enforcement, and lets no cash void or stop that", async () => {
     await w.miss();
     await w.facility.declareInterestDefault(A);
+    await w.endSecondLease();
+    await w.depreciate();
     await offers(2, 400_000n, 200_000n);
     await w.gift(2_000_000n);
-    await offers(1, 640_000n, 300_000n);
+    // The start and the floor both have the two months of listed rent.
+    await offers(1, 640_000n, 340_000n);
     await w.facility.connect(w.alice).buy(2, 400_000n * USD);
-    await expect(w.facility.connect(w.alice).buyLet(1, MaxUint256)).to.emit(w.leases, "Foreclosed");
+    const seenHash = await w.facility.offerHash(1);
+    await expect(w.facility.connect(w.alice).buySeen(1, MaxUint256, true, seenHash)).to.emit(w.leases, "Foreclosed");
     expect(await w.facility.recourseAssets()).to.equal(0n);
   });
 
@@ -116,9 +120,15 @@ describe("Facility: a purchase", () => {
     expect(await w.facility.redemptionAssets()).to.equal(1_200_000n * USD);
   });
 
-  it("cannot refinance a facility whose operators are not asked", async () => {
-    const next = await w.funding("purchase", LATER);
-    await w.refuses(next.connect(w.sponsor).refinance(w.undeclared, w.draws), "NoTerms").withArgs(w.undeclared);
+  it("cannot be redeemed in enforcement", async () => {
+    await w.miss();
+    await w.facility.declareInterestDefault(A);
+    await w.value(1_200_000n);
+    await w.refuses(w.own.payOff(MaxUint256), "WrongState").withArgs(ENFORCING);
+  });
+
+  it("lets anyone subscribe to its residual class", async () => {
+    await expect((await w.raising("purchase", LATER)).connect(w.alice).subscribe(R, 1)).not.to.revert(w.ethers);
   });
 });
 
@@ -136,8 +146,9 @@ describe("Facility: a loan", () => {
   it("gives the operator a recourse for a sold lot", async () => {
     await w.miss();
     await w.facility.declareInterestDefault(A);
+    await w.depreciate();
     await w.facility.startAuction(2);
-    await w.time.increase(7 * DAY);
+    await w.time.increase(AUCTION.durationSec);
     await w.facility.connect(w.alice).buy(2, MaxUint256);
     expect(await w.facility.recourseAssets()).to.equal(200_000n * USD);
   });
@@ -156,7 +167,11 @@ describe("Facility: a loan", () => {
   it("can be refinanced by a purchase, which gives the lots back if its own raise fails", async () => {
     await w.miss();
     await w.gift(200_000n);
-    const [next, failing] = [await w.funding("purchase", LATER), await w.funding("purchase", LATER)];
+    const listings = [w.listings[0]!, { lotId: 2n, leaseId: await openLease(w, w.bob, { lotId: 2n }) }];
+    const [next, failing] = [
+      await w.funding("purchase", LATER, listings),
+      await w.funding("purchase", LATER, listings),
+    ];
     const before = await w.networkHelpers.takeSnapshot();
     await next.connect(w.sponsor).refinance(w.facility, w.draws);
     expect(await w.leases.payeeOf(w.leaseId)).to.equal(next);

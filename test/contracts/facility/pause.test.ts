@@ -3,7 +3,7 @@ import { FunctionFragment, type Contract, type Signer } from "ethers";
 
 import { Facility__factory } from "../../../types/factories/facility/Facility__factory.ts";
 import { at } from "../facilityWorld.ts";
-import { A, B, loanWorld, LOT_1, LOT_2, R, type EnforcementWorld } from "../enforcementWorld.ts";
+import { A, B, enforcementWorld, LOT_1, LOT_2, R, type EnforcementWorld } from "../enforcementWorld.ts";
 
 // Finds what a pause of the factory stops: every verb of a facility is tried in every stage of its life, with and
 // without the pause.
@@ -41,16 +41,16 @@ async function callsOf(w: EnforcementWorld): Promise<Record<string, Call>> {
     ratchet: [mallory, [[LOT_1, LOT_2]]],
     release: [mallory, [LOT_1]],
     completePurchase: [mallory, [LOT_1]],
-    declareVacant: [mallory, [LOT_1, 1]],
     startAuction: [mallory, [LOT_2]],
     buy: [alice, [LOT_1, 10n ** 30n]],
-    buyLet: [alice, [LOT_1, 10n ** 30n]],
     buySeen: [alice, [LOT_1, 10n ** 30n, false, await w.facility.offerHash(LOT_1)]],
     redeem: [sponsor, [[LOT_1, LOT_2], 1]],
     allowSuccessor: [sponsor, [mallory]],
     standstill: [w.admin, [1]],
     payOff: [sponsor, [10n ** 30n]],
-    releaseLost: [sponsor, [LOT_1, 10n ** 30n]],
+    offerLot: [w.admin, [LOT_1, 10n ** 30n]],
+    accelerate: [w.admin, []],
+    releaseLost: [w.admin, [LOT_1, 10n ** 30n]],
     unwind: [w.admin, []],
     close: [mallory, []],
     declareRelated: [mallory, [1]],
@@ -102,9 +102,15 @@ const STAGES: Record<string, { reach: (w: EnforcementWorld) => Promise<unknown>;
   "enforcement, a lot up": {
     reach: async (w) => {
       await w.enforce();
+      await w.appraisal.setValue(w.facility, {
+        valueAssets: 0,
+        hardwareAssets: 0,
+        computedAt: at("2027-02-01"),
+        maxAgeSec: 30 * 86_400,
+      });
       await w.facility.startAuction(LOT_1);
     },
-    open: ["buy", "buyLet", "buySeen", "startAuction", "withdraw", "collect"],
+    open: ["buy", "buySeen", "startAuction", "offerLot", "payOff", "withdraw", "collect"],
   },
 };
 
@@ -125,25 +131,17 @@ describe("Facility: while the factory is paused", () => {
   }
 
   it("the table has every verb of a facility", async () => {
-    const w = await loanWorld();
+    const w = await enforcementWorld();
     const verbs = Facility__factory.createInterface().fragments.flatMap((fragment) =>
       FunctionFragment.isFragment(fragment) && !fragment.constant ? [fragment.name] : [],
     );
-    const setUp = [
-      "initialize",
-      "setLetting",
-      "setTerms",
-      "setDebtTerms",
-      "setOwnership",
-      "setCurrencies",
-      "setAuthority",
-    ];
+    const setUp = ["initialize", "setAuthority"];
     expect(verbs.filter((name) => !setUp.includes(name))).to.have.members(Object.keys(await callsOf(w)));
   });
 
   for (const [stage, { reach, open }] of Object.entries(STAGES)) {
     it(`${stage}: ${open.filter((name) => !STOPPED.includes(name)).join(", ")} stay open, and nothing else changes`, async () => {
-      const w = await loanWorld();
+      const w = await enforcementWorld();
       await reach(w);
       const calls = await callsOf(w);
       const before = await outcomes(w, calls);
@@ -160,7 +158,7 @@ describe("Facility: while the factory is paused", () => {
   }
 
   it("holders claim, and send their shares on", async () => {
-    const w = await loanWorld();
+    const w = await enforcementWorld();
     await w.perform();
     await w.deposit(100_000n * w.unit);
     await w.distributeAt(0);
@@ -176,7 +174,7 @@ describe("Facility: while the factory is paused", () => {
   });
 
   it("pauses and resumes by the access manager alone, and says so", async () => {
-    const w = await loanWorld();
+    const w = await enforcementWorld();
     for (const verb of ["pause", "resume"] as const)
       await expect(w.facilities.connect(w.mallory)[verb]())
         .to.be.revertedWithCustomError(w.facilities, "AccessManagedUnauthorized")

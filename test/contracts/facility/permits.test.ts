@@ -1,12 +1,12 @@
 import { expect } from "chai";
 import { ZeroAddress } from "ethers";
 import { PERMITS, selectorOf } from "../../../server/protocol/permits.ts";
-import { loanWorld } from "../enforcementWorld.ts";
+import { enforcementWorld } from "../enforcementWorld.ts";
 import { NO_DEBT_TERMS, NO_TERMS, at } from "../facilityWorld.ts";
 
 describe("Facilities: the permit for unsafe loans", () => {
   it("is needed without listed lots or without bonds, and not with one lot and bonds", async () => {
-    const w = await loanWorld();
+    const w = await enforcementWorld();
     const { facilities, admin } = w;
     const { CLOSED } = PERMITS;
     const manager = await w.ethers.getContractAt("Authority", await facilities.authority());

@@ -1,6 +1,18 @@
 import { expect } from "chai";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
-import { A, B, LOT_1, LOT_2, R, RENT, enforcementWorld, loanWorld, openLease, settle } from "../enforcementWorld.ts";
+import {
+  A,
+  AUCTION,
+  B,
+  listLease,
+  LOT_1,
+  LOT_2,
+  R,
+  RENT,
+  enforcementWorld,
+  openLease,
+  settle,
+} from "../enforcementWorld.ts";
 import {
   BALLOON,
   CLOSED,
@@ -189,11 +201,12 @@ describe("Facility: the principal account", () => {
     });
 
     it("keeps an auction's price from a date whose day had passed at the sale", async () => {
-      const e = await loanWorld();
+      const e = await enforcementWorld();
       const { facility } = e;
       await e.enforce();
+      await e.depreciate();
       await facility.startAuction(LOT_1);
-      await e.networkHelpers.time.increaseTo(Number(await facility.nextPaymentAt()) + DAY);
+      await e.networkHelpers.time.increase(AUCTION.durationSec); // a week after the next date
       const price = 300_000n * USD; // the auction's floor
       await facility.connect(e.alice).buy(LOT_1, price);
       await expect(facility.distribute()).to.emit(facility, "SetAside").withArgs(1, 0, price, price, 0, 0);
@@ -203,11 +216,11 @@ describe("Facility: the principal account", () => {
     });
 
     it("prepays the senior classes in order", async () => {
-      const e = await enforcementWorld(); // a loan refuses an option that it has not listed
+      const base = await enforcementWorld();
+      const e = await listLease(base, base.mallory, { exit: { ...NO_CLAUSES.exit, purchaseAssets: 750_000n * USD } });
       await e.perform();
-      const leaseId = await openLease(e, e.mallory, { exit: { ...NO_CLAUSES.exit, purchaseAssets: 750_000n * USD } });
       await e.networkHelpers.time.increase(DAY);
-      await e.leases.connect(e.mallory).purchase(leaseId);
+      await e.leases.connect(e.mallory).purchase(e.leaseId);
       expect(await e.incomes(e.distributeAt(0))).to.deep.equal([
         [6_000n * USD, 600_000n * USD],
         [2_500n * USD, 141_000n * USD],
@@ -219,14 +232,15 @@ describe("Facility: the principal account", () => {
 
 describe("Facility: money that comes after the end", () => {
   it("pays each senior class its loss and unpaid interest, in order and as income, then the residual class", async () => {
-    const w = await loanWorld();
+    const w = await enforcementWorld();
     const { facility, networkHelpers } = w;
     await w.perform();
     const leaseId = await openLease(w, w.bob, { periodCount: 1 });
     await settle(w, leaseId, 0n);
     await w.enforceNow();
+    await w.depreciate();
     for (const lotId of [LOT_1, LOT_2]) await facility.startAuction(lotId);
-    await networkHelpers.time.increase(7 * DAY);
+    await networkHelpers.time.increase(AUCTION.durationSec);
     for (const lotId of [LOT_1, LOT_2]) await facility.connect(w.alice).buy(lotId, 2n ** 100n);
     await networkHelpers.time.increase(366 * DAY);
     while ((await facility.nextPaymentAt()) <= (await networkHelpers.time.latest())) await facility.distribute();

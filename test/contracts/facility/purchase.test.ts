@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ZeroAddress } from "ethers";
+import { MaxUint256, ZeroAddress } from "ethers";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import { at } from "../facilityWorld.ts";
 import {
@@ -7,6 +7,7 @@ import {
   LOT_2,
   RENT,
   enforcementWorld,
+  listLease,
   openLease,
   settle,
   signTerms,
@@ -17,15 +18,17 @@ import { setUpOnce } from "../setUpOnce.ts";
 const CALLABLE_AT = at("2027-02-10");
 const PRICE = 750_000_000_000n;
 
-/** The first lot is let to Alice, who may buy it from its second month on. Only a facility without terms allows that. */
+/** The first lot is let to Alice, who may buy it from its second month on. The facility lists that lease. */
 async function optionWorld() {
-  const w = await enforcementWorld();
+  const base = await enforcementWorld();
+  const w = await listLease(base, base.alice, {
+    exit: { ...NO_CLAUSES.exit, minPeriodCount: 1n, purchaseAssets: PRICE },
+  });
+  const { leaseId } = w;
   await w.perform();
-  const exit = { ...NO_CLAUSES.exit, minPeriodCount: 1n, purchaseAssets: PRICE };
-  const leaseId = await openLease(w, w.alice, { exit });
   await settle(w, leaseId, 0n);
   await w.leases.connect(w.alice).pay(leaseId, 0n, RENT);
-  return { ...w, leaseId };
+  return w;
 }
 
 describe("Facility: a lot that its lessee buys", () => {
@@ -66,26 +69,17 @@ describe("Facility: a lot that its lessee buys", () => {
     expect(await w.facility.receivableAssets()).to.be.within(1n, RENT);
   });
 
-  it("is not sold below its release price, nor in another token than the facility's", async () => {
-    const { facility, leases, networkHelpers } = w;
-    expect(await facility.releaseAssets(LOT_1, w.asset), "its book value").to.equal(PRICE);
-    expect(await facility.releaseAssets(LOT_1, w.alice)).to.equal(2n ** 256n - 1n);
-    const buyAt = (await networkHelpers.time.latest()) + 2 * 86_400;
-    const snapshot = await networkHelpers.takeSnapshot();
-    await networkHelpers.time.increaseTo(buyAt);
-    const least = await facility.releaseAssets(LOT_2, w.asset);
-    for (const purchaseAssets of [1n, least - 1n, least]) {
-      await snapshot.restore();
-      const leaseId = await openLease(w, w.alice, { lotId: LOT_2, exit: { ...NO_CLAUSES.exit, purchaseAssets } });
-      await networkHelpers.time.setNextBlockTimestamp(buyAt);
-      const buy = leases.connect(w.alice).purchase(leaseId);
-      if (purchaseAssets === least) await buy;
-      else {
-        await expect(buy)
-          .to.be.revertedWithCustomError(leases, "Lease_PriceTooLow")
-          .withArgs(leaseId, purchaseAssets, least);
-      }
-    }
+  it("is sold only by a listed option, and in the facility's token", async () => {
+    const { facility, leases } = w;
+    expect(await facility.releaseAssets(LOT_1, w.asset)).to.equal(PRICE);
+    expect(await facility.releaseAssets(LOT_1, w.alice)).to.equal(MaxUint256);
+    expect(await facility.releaseAssets(9n, w.asset), "not pledged").to.equal(0n);
+    const purchaseAssets = 10n * PRICE;
+    const leaseId = await openLease(w, w.alice, { lotId: LOT_2, exit: { ...NO_CLAUSES.exit, purchaseAssets } });
+    await w.networkHelpers.time.increase(2 * 86_400);
+    await expect(leases.connect(w.alice).purchase(leaseId))
+      .to.be.revertedWithCustomError(leases, "Lease_PriceTooLow")
+      .withArgs(leaseId, purchaseAssets, MaxUint256);
   });
 
   it("stands free again once it is handed over: it can be let, pledged and sold like any other", async () => {
@@ -107,13 +101,12 @@ describe("Facility: a lot that its lessee buys", () => {
   });
 
   it("carries no further draw once it is bought", async () => {
-    const f = await enforcementWorld();
+    const base = await enforcementWorld();
+    const f = await listLease(base, base.alice, { exit: { ...NO_CLAUSES.exit, purchaseAssets: PRICE } });
     await f.registry.connect(f.sponsor).offerLien(LOT_1, f.facility);
     await f.facility.connect(f.sponsor).draw(LOT_1, f.unit);
-    const exit = { ...NO_CLAUSES.exit, purchaseAssets: 2n * PRICE };
-    const leaseId = await openLease(f, f.alice, { exit });
     await f.networkHelpers.time.increase(86_400);
-    await f.leases.connect(f.alice).purchase(leaseId);
+    await f.leases.connect(f.alice).purchase(f.leaseId);
     await expect(f.facility.connect(f.sponsor).draw(LOT_1, f.unit))
       .to.be.revertedWithCustomError(f.facility, "Facility_LotBought")
       .withArgs(LOT_1, f.alice.address);

@@ -16,7 +16,7 @@ import {
   PERFORMING,
   R,
   RENT,
-  loanWorld,
+  enforcementWorld,
   openLease,
   settle,
 } from "../enforcementWorld.ts";
@@ -30,7 +30,7 @@ const EQUITY = 200_000_000_000n;
 
 /** A facility that paid its first date, and a new one of the same sponsor that raised a million more. */
 async function refinancingWorld() {
-  const w = await loanWorld();
+  const w = await enforcementWorld();
   const { unit, facility, appraisal, dealSettings } = w;
   await w.perform();
   // The fee and the level payments of the first date, so that nothing is left over.
@@ -220,7 +220,7 @@ describe("Facility: redemption by a new facility", () => {
     });
 
     it("works in a cash trap and in early amortisation; interest that was missed is part of the price", async () => {
-      const late = await loanWorld({ maxLtvBps: 8_000, covenantCureSec: 86_400 });
+      const late = await enforcementWorld({ maxLtvBps: 8_000, covenantCureSec: 86_400 });
       const { facility, appraisal, networkHelpers, unit } = late;
       await late.perform();
       await late.distributeAt(0);
@@ -252,6 +252,16 @@ describe("Facility: redemption by a new facility", () => {
       ]);
       expect(await next.claimableAssets(late.sponsor)).to.equal(0n);
     });
+  });
+
+  it("takes a loan out of enforcement, and ends its auctions", async () => {
+    await w.networkHelpers.time.increaseTo(await w.facility.nextPaymentAt());
+    await w.enforceNow();
+    await w.facility.startAuction(LOT_1);
+    await expect(w.refinance(1_000_000n * w.unit)).to.emit(w.facility, "Redeemed");
+    expect([await w.facility.lotCount(), await w.next.lotCount()]).to.deep.equal([0n, 2n]);
+    for (const i of [A, B]) expect(await w.facility.owedAssets(i)).to.equal(0n);
+    await refused(w.facility.auctionPriceAssets(LOT_1), "Facility_NoAuction", LOT_1);
   });
 
   describe("what is refused", () => {
@@ -360,12 +370,8 @@ describe("Facility: redemption by a new facility", () => {
       expect(await early.facility.lotCount()).to.equal(0n);
     });
 
-    it("outside Performing, CashTrap and EarlyAmortisation", async () => {
+    it("before the facility performs", async () => {
       await refused(w.next.connect(w.sponsor).refinance(w.next, w.draws(w.unit)), "Facility_WrongState", 1n);
-      await w.networkHelpers.time.increaseTo(await w.facility.nextPaymentAt());
-      await w.enforceNow();
-      await refused(w.refinance(w.claims), "Facility_WrongState", 5n);
-      expect(await w.facility.callPremiumAssets(A), "no call, so no premium").to.equal(0n);
     });
 
     it("on an appraisal that is too old", async () => {

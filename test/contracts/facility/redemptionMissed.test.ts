@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import { at } from "../facilityWorld.ts";
-import { A, B, LOT_1, LOT_2, loanWorld } from "../enforcementWorld.ts";
+import { A, B, LOT_1, LOT_2, enforcementWorld } from "../enforcementWorld.ts";
 
 describe("Facility: redemption after a missed date", () => {
   it("makes good what was missed: there is no interest default to declare any more", async () => {
-    const w = await loanWorld();
+    const w = await enforcementWorld();
     const { unit, facility } = w;
     await w.perform();
     await w.distributeAt(0);

@@ -1,5 +1,14 @@
 import { expect } from "chai";
-import { LOT_1, LOT_2, R, RENT, loanWorld, openLease, settle, type EnforcementWorld } from "../enforcementWorld.ts";
+import {
+  LOT_1,
+  LOT_2,
+  R,
+  RENT,
+  enforcementWorld,
+  openLease,
+  settle,
+  type EnforcementWorld,
+} from "../enforcementWorld.ts";
 import { setUpOnce } from "../setUpOnce.ts";
 
 describe("Facility: related parties", () => {
@@ -7,7 +16,7 @@ describe("Facility: related parties", () => {
   let own: bigint;
   let other: bigint;
 
-  const renewed = setUpOnce(loanWorld);
+  const renewed = setUpOnce(enforcementWorld);
   beforeEach(async () => {
     w = await renewed();
     await w.perform();
@@ -64,7 +73,7 @@ describe("Facility: related parties", () => {
   });
 
   it("a lease whose terms say so counts from its first payment, rounded up", async () => {
-    const flagged = await loanWorld();
+    const flagged = await enforcementWorld();
     await flagged.perform();
     const leaseId = await openLease(flagged, flagged.lessee, { relatedParty: true });
     const plain = await openLease(flagged, flagged.lessee, { lotId: LOT_2, baseRentAssets: 2n * RENT });

@@ -4,6 +4,7 @@ import { addFacility } from "../capitalMore.ts";
 import { capitalStage, FUNDED_AT, HOUR, UNIT } from "../capitalStage.ts";
 import {
   at,
+  createFacility,
   createWorld,
   DAY,
   FEE,
@@ -52,22 +53,21 @@ describe("Facility: rounding", () => {
   });
 
   describe("of a class that is repaid on one date", () => {
-    const open = (withoutTerms: boolean) =>
+    const renewed = setUpOnce(() =>
       createWorld({
-        withoutTerms,
         couponBps: 1000,
         termMonthCount: 1,
         collectionsBps: 13,
         change: (settings) => ({
           ...settings,
           callableAt: CALLABLE_AT,
-          auction: { ...settings.auction, startBps: 7_700, floorBps: 3_300 },
+          auction: { ...settings.auction, startBps: 7_700, floorBps: 5_300 },
           classes: settings.classes.map((one, i) =>
             i === SENIOR_CLASS ? { ...one, terms: { ...one.terms, callPremiumBps: 100 } } : one,
           ),
         }),
-      });
-    const renewed = setUpOnce(() => open(false));
+      }),
+    );
     beforeEach(async () => {
       w = await renewed();
       await drawBoth();
@@ -120,24 +120,22 @@ describe("Facility: rounding", () => {
       expect(paid.get(`${FEE}.0`)?.due).to.equal(500_001_300n);
     });
 
-    it("a lot's part of the net debt is rounded up", async () => {
-      w = await open(true); // with terms, only a listed option has a release price
-      await drawBoth();
-      await w.facility.connect(w.sponsor).startPerforming();
-      await w.appraisal.setLotAssets(OTHER_LOT, 0n, 0n);
-      const [part, whole] = [(await w.facility.netDebtAssets()) * OTHER_DRAWN, await w.facility.totalDrawnAssets()];
-      expect(part % whole).to.be.above(0n);
-      expect(await w.facility.releaseAssets(OTHER_LOT, w.asset)).to.equal(part / whole + 1n);
-    });
-
     it("start and floor of an auction are rounded down, but not to nothing", async () => {
       await w.facility.connect(w.sponsor).startPerforming();
       await w.pay(0n);
       await w.networkHelpers.time.increase(5 * DAY + 1);
       await w.facility.declareInterestDefault(SENIOR_CLASS);
       await w.offerLot(LOT, 1_003n);
-      // 77 % of 1,003 are 772.31, and 33 % of 772 are 254.76.
-      await expect(w.facility.startAuction(LOT)).to.emit(w.facility, "AuctionStarted").withArgs(LOT, 772, 254);
+      await w.appraisal.setLotAssets(LOT, 0n, 772n);
+      // 77 % of 1,003 are 772.31, 80 % of 772 are 617.6, and 53 % of 617 are 327.01.
+      for (const floor of [772, 617]) {
+        await expect(w.facility.startAuction(LOT)).to.emit(w.facility, "AuctionStarted").withArgs(LOT, 772, floor);
+        await w.networkHelpers.time.increase(30 * DAY);
+      }
+      await expect(w.facility.offerLot(LOT, 0))
+        .to.be.revertedWithCustomError(w.facility, "Facility_WrongPrice")
+        .withArgs(0, 327);
+      await w.appraisal.setLotAssets(OTHER_LOT, 0n, 0n);
       await w.offerLot(OTHER_LOT, 1n);
       await expect(w.facility.startAuction(OTHER_LOT)).to.emit(w.facility, "AuctionStarted").withArgs(OTHER_LOT, 1, 1);
     });
@@ -146,10 +144,8 @@ describe("Facility: rounding", () => {
   it("the least rent and the least price of an option are rounded up", async () => {
     w = await createWorld();
     const rules = { minRentBps: 2_000, minPurchaseBps: 5_000, maxMonthCount: 0, maxUnpaidSec: 0 };
-    const facility = w.facility.attach(
-      await w.facilities.createWithLetting.staticCall(w.settings, rules),
-    ) as typeof w.facility;
-    await w.facilities.createWithLetting(w.settings, rules);
+    const address = await createFacility(w.facilities, w.settings, w.bob, { letting: rules });
+    const facility = await w.ethers.getContractAt("Facility", address);
     await w.offerLot(LOT, 13n); // 2.6 and 6.5
     const letting = { lotId: LOT, asset: w.asset, endAt: 0, unpaidSec: 0, yearRentAssets: 3, purchaseAssets: 7 };
     await facility.requireLetting(letting);

@@ -1,11 +1,10 @@
 import { expect } from "chai";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import { at, DAY } from "../facilityWorld.ts";
-import { A, B, LOT_1, LOT_2, RENT, R, enforcementWorld, openLease, settle } from "../enforcementWorld.ts";
+import { AUCTION, LOT_1, RENT, R, enforcementWorld, openLease, settle } from "../enforcementWorld.ts";
 import { setUpOnce } from "../setUpOnce.ts";
 
-// A lot whose lessee does not pay earns nothing: it is let again, or sold for what it is worth, while the facility
-// performs. The defaulted lessee is the sponsor's friend, who would like to be the buyer.
+// Lots without a lessee that pays, and what becomes of a lease when its lot is sold.
 
 /** A performing facility, and Mallory in default on its first lot. */
 async function defaultedWorld() {
@@ -40,54 +39,11 @@ describe("Facility: a lot whose lessee defaulted", () => {
     expect((await leases.receivable(leaseId, 1n)).assets).to.be.above(0n);
   });
 
-  it("may be sold 60 days after it was declared vacant, for no less than it is worth; the price repays the seniors", async () => {
-    const { facility, leaseId, unit } = w;
-    await expect(facility.startAuction(LOT_1)).to.be.revertedWithCustomError(facility, "Facility_SeniorsOwed");
-    const shown = await facility.connect(w.bob).declareVacant(LOT_1, leaseId);
-    const saleFromAt = (await w.networkHelpers.time.latest()) + 60 * DAY;
-    await expect(shown).to.emit(facility, "LotVacant").withArgs(LOT_1, leaseId, saleFromAt);
-    await expect(facility.declareVacant(LOT_1, leaseId)).to.be.revertedWithCustomError(
-      facility,
-      "Facility_VacancyShown",
-    );
-    await w.deposit(40_000n * unit);
-    await w.distributeAt(1);
-    await w.networkHelpers.time.setNextBlockTimestamp(saleFromAt - 1);
-    await expect(facility.startAuction(LOT_1)).to.be.revertedWithCustomError(facility, "Facility_SeniorsOwed");
-    await w.networkHelpers.time.setNextBlockTimestamp(saleFromAt);
-    await facility.startAuction(LOT_1);
-    await w.networkHelpers.time.increase(8 * DAY);
-    await w.deposit(20_000n * unit);
-    await facility.distribute();
-    expect(await facility.auctionPriceAssets(LOT_1), "the book value").to.equal(750_000n * unit);
-    await w.appraisal.setLotAssets(LOT_1, 1n, 1n);
-    expect(await facility.auctionPriceAssets(LOT_1)).to.equal(((await facility.netDebtAssets()) * 6n + 9n) / 10n);
-    await w.appraisal.setLotAssets(LOT_1, 600_000n * unit, 700_000n * unit);
-    expect(await facility.auctionPriceAssets(LOT_1)).to.equal(700_000n * unit);
-    await facility.connect(w.alice).buy(LOT_1, 700_000n * unit);
-    await w.deposit(20_000n * unit);
-    await w.distributeAt(Number(await facility.paymentCount()));
-    expect(await facility.outstandingAssets(A)).to.equal(0n);
-    expect(await facility.outstandingAssets(B)).to.be.below(200_000n * unit);
-  });
-
-  it("is not for sale while it is let, nor shown by a lease of another lot or without a default", async () => {
-    const { facility, leaseId } = w;
-    const good = await openLease(w, w.alice, { lotId: LOT_2 });
-    for (const [lotId, other] of [
-      [LOT_2, good],
-      [LOT_2, leaseId],
-    ] as const)
-      await expect(facility.declareVacant(lotId, other))
-        .to.be.revertedWithCustomError(facility, "Facility_NotVacant")
-        .withArgs(lotId, other);
-    await facility.declareVacant(LOT_1, leaseId);
+  it("is not for sale while the seniors are owed, however long it stays vacant", async () => {
     await w.networkHelpers.time.increase(3600);
-    const next = await openLease(w, w.bob);
-    await w.networkHelpers.time.increase(60 * DAY);
-    await expect(facility.startAuction(LOT_1))
-      .to.be.revertedWithCustomError(facility, "Facility_LotLeased")
-      .withArgs(LOT_1, next);
+    await settle(w, w.leaseId, 1n);
+    await w.networkHelpers.time.increase(365 * DAY);
+    await expect(w.facility.startAuction(LOT_1)).to.be.revertedWithCustomError(w.facility, "Facility_SeniorsOwed");
   });
 });
 
@@ -111,23 +67,23 @@ describe("Facility: the residual class's lots, once the seniors are whole", () =
     const owed = await facility.outstandingAssets(R);
     expect(owed).to.be.above(100_000n * unit);
     await w.appraisal.setLotAssets(LOT_1, 400_000n * unit, 450_000n * unit);
-    for (let times = 0; times < 25; times++) {
+    for (let times = 0; times < 7; times++) {
       await facility.startAuction(LOT_1);
       expect(await facility.auctionPriceAssets(LOT_1)).to.be.at.least(450_000n * unit);
-      await networkHelpers.time.increase(7 * DAY);
+      await networkHelpers.time.increase(AUCTION.durationSec);
     }
-    await networkHelpers.time.increase(7 * DAY);
+    await networkHelpers.time.increase(AUCTION.durationSec);
     expect(await facility.auctionPriceAssets(LOT_1)).to.equal(450_000n * unit);
     await facility.declareMaturityDefault(R);
     await facility.startAuction(LOT_1);
-    // From then on each auction ends at a fraction of the last one's price, and anyone may bid.
+    // From then on each auction ends a fifth lower, and anyone may bid.
     const prices: bigint[] = [];
     for (let times = 0; times < 3; times++) {
-      await networkHelpers.time.increase(7 * DAY);
+      await networkHelpers.time.increase(AUCTION.durationSec);
       prices.push(await facility.auctionPriceAssets(LOT_1));
       await facility.startAuction(LOT_1);
     }
-    expect(prices).to.deep.equal([300_000n * unit, 150_000n * unit, 75_000n * unit]);
+    expect(prices).to.deep.equal([450_000n * unit, 360_000n * unit, 288_000n * unit]);
   });
 });
 
@@ -139,7 +95,7 @@ describe("Facility: a lot that is sold in enforcement with its lease", () => {
     const leaseId = await openLease(w, w.mallory, { exit });
     await w.enforceNow();
     await w.facility.startAuction(LOT_1);
-    await w.facility.connect(w.alice).buyLet(LOT_1, 600_000n * w.unit);
+    await w.facility.connect(w.alice).buySeen(LOT_1, 750_000n * w.unit, true, await w.facility.offerHash(LOT_1));
     expect((await w.leases.lease(leaseId)).status.endAt).to.equal(0n);
     for (const verb of ["purchase", "renew"] as const)
       await expect(w.leases.connect(w.mallory)[verb](leaseId)).to.be.revertedWithCustomError(
@@ -155,7 +111,7 @@ describe("Facility: a lot that is sold in enforcement with its lease", () => {
     const leaseId = await openLease(w, w.mallory, { exit });
     await w.enforceNow();
     await w.facility.startAuction(LOT_1);
-    await expect(w.facility.connect(w.alice).buy(LOT_1, 600_000n * w.unit))
+    await expect(w.facility.connect(w.alice).buy(LOT_1, 750_000n * w.unit))
       .to.emit(w.leases, "OptionsEnded")
       .withArgs(leaseId);
     for (const verb of ["purchase", "renew"] as const)

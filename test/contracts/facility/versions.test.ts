@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { MaxUint256, ZeroAddress } from "ethers";
 
-import { A, B, loanWorld, LOT_1, LOT_2, openLease, R } from "../enforcementWorld.ts";
+import { A, B, enforcementWorld, LOT_1, LOT_2, openLease, R } from "../enforcementWorld.ts";
 import { at, DAY, deployFacilityCode, USD } from "../facilityWorld.ts";
 import { setUpOnce } from "../setUpOnce.ts";
 
@@ -13,7 +13,7 @@ const DRAWS = [
 
 /** The sponsor is also operator and lessee, and has nine tenths of each class. A facility of a new version is funded. */
 async function movingWorld() {
-  const w = await loanWorld();
+  const w = await enforcementWorld();
   const { ethers, facilities, facility, sponsor, networkHelpers } = w;
   await w.perform();
   await w.admit(sponsor.address);

@@ -1,12 +1,22 @@
 import { expect } from "chai";
 import { MaxUint256, ZeroAddress } from "ethers";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
-import { A, AMORTISING, CASH_TRAP, PERFORMING, RENT, loanWorld, openLease, settle } from "../enforcementWorld.ts";
+import {
+  A,
+  AMORTISING,
+  CASH_TRAP,
+  ENFORCING,
+  PERFORMING,
+  RENT,
+  enforcementWorld,
+  openLease,
+  settle,
+} from "../enforcementWorld.ts";
 import { COVERAGE, DAY, USD } from "../facilityWorld.ts";
 import { ownedWorld, type OwnedWorld } from "../ownedWorld.ts";
 import { setUpOnce } from "../setUpOnce.ts";
 
-// The administrator acts for every office here, without a delay.
+// The administrator acts for every office here, without a delay. agentRole.test.ts has the real roles.
 
 describe("Facility: a workout", () => {
   let w: OwnedWorld;
@@ -18,6 +28,10 @@ describe("Facility: a workout", () => {
     await w.time.setNextBlockTimestamp(timeAt);
     return timeAt;
   };
+  const fundAgent = async () => {
+    await w.asset.mint(w.admin, 10_000_000n * USD);
+    await w.asset.approve(w.facility, MaxUint256);
+  };
   const enforce = () => w.miss().then(() => w.facility.declareInterestDefault(A));
   const expectAllBack = async () => {
     for (const lotId of [1, 2]) expect(await w.registry.lienHolder(lotId)).to.equal(ZeroAddress);
@@ -27,7 +41,7 @@ describe("Facility: a workout", () => {
   describe("standstill", () => {
     it("is for the agent alone, once the facility performs", async () => {
       await expect(w.own.standstill(DAY)).to.be.revertedWithCustomError(w.facility, "AccessManagedUnauthorized");
-      await w.refuses(w.undeclared.standstill(DAY), "WrongState");
+      await w.refuses(w.unlisted.standstill(DAY), "WrongState");
     });
 
     it("lasts 180 days in all, and gives unused days back", async () => {
@@ -68,21 +82,22 @@ describe("Facility: a workout", () => {
       const { facility } = w;
       await facility.standstill(DAY);
       await enforce();
+      await w.depreciate();
       await facility.startAuction(2);
-      await next(3.5 * DAY);
+      await next(15 * DAY);
       await facility.standstill(30 * DAY);
       await w.time.increase(29 * DAY);
       expect(await facility.connect(w.alice).buy.staticCall(2, MaxUint256)).to.equal(300_000n * USD);
-      await w.time.increase(2.75 * DAY);
+      await w.time.increase(8.5 * DAY);
       expect(await facility.auctionPriceAssets(2)).to.equal(250_000n * USD);
-      const untilAt = (await w.time.latest()) + 1.75 * DAY;
+      const untilAt = (await w.time.latest()) + 7.5 * DAY;
       await w.refuses(facility.startAuction(2), "AuctionRunning").withArgs(2, untilAt);
     });
 
     it("keeps a low DSCR in the cash trap, but not for ever by a minute on each date", async () => {
       // The cure period ends one day after the first date, and 180 days later is the seventh.
       const covenants = { trapDscrBps: 1, amortiseDscrBps: 1, dscrPeriodCount: 1, covenantCureSec: DAY };
-      const { facility, networkHelpers, perform } = await loanWorld(covenants);
+      const { facility, networkHelpers, perform } = await enforcementWorld(covenants);
       await perform();
       for (let date = 0; date < 7; date++) {
         await networkHelpers.time.increaseTo(await facility.nextPaymentAt());
@@ -94,12 +109,36 @@ describe("Facility: a workout", () => {
   });
 
   describe("payOff", () => {
-    it("is for the sponsor, from the call date, outside enforcement", async () => {
+    it("is for the sponsor, from the call date", async () => {
       await w.refuses(w.own.payOff(MaxUint256), "NotCallable");
       await w.miss();
       await w.refuses(w.facility.payOff(MaxUint256), "NotSponsor");
+    });
+
+    it("ends a loan's enforcement and its auctions at the usual price, also before the call date", async () => {
+      await w.runDate(w.facility);
+      await w.time.increase(6 * DAY);
+      await w.refuses(w.own.payOff(MaxUint256), "NotCallable");
       await w.facility.declareInterestDefault(A);
-      await w.refuses(w.own.payOff(MaxUint256), "WrongState");
+      await w.facility.startAuction(2);
+      const owed = (await w.facility.owedAssets(0)) + (await w.facility.owedAssets(1));
+      // The call premiums are 6,000 and 5,000, and the residual class has 200,000.
+      expect(await w.facility.redemptionAssets()).to.equal(owed + 211_000n * USD);
+      await w.own.payOff(MaxUint256);
+      await expectAllBack();
+      await w.refuses(w.facility.auctionPriceAssets(2), "NoAuction");
+      await w.facility.close();
+      for (const i of [0, 1]) expect(await w.facility.claimAssets(i)).to.equal(0n);
+    });
+
+    it("is open in enforcement until the last lot is sold", async () => {
+      await enforce();
+      await w.depreciate();
+      for (const lotId of [1, 2]) await w.facility.startAuction(lotId);
+      await w.facility.connect(w.alice).buy(2, MaxUint256);
+      await w.own.payOff.staticCall(MaxUint256);
+      await w.facility.connect(w.alice).buy(1, MaxUint256);
+      await w.refuses(w.own.payOff(MaxUint256), "WrongState").withArgs(ENFORCING);
     });
 
     it("takes the price of a redemption, also during a pause, and gives lots and leases back", async () => {
@@ -123,28 +162,27 @@ describe("Facility: a workout", () => {
   });
 
   describe("releaseLost", () => {
-    it("is for the operator of a lot whose coverage is breached, with a declared owner, outside enforcement", async () => {
-      await w.refuses(w.undeclared.connect(w.sponsor).releaseLost(1, MaxUint256), "NoOwner");
+    it("is for a lot whose coverage is breached, outside enforcement", async () => {
       await w.darken(2);
-      await w.refuses(w.own.releaseLost(1, MaxUint256), "NoBreach").withArgs(COVERAGE, 1);
-      await w.refuses(w.facility.releaseLost(2, MaxUint256), "NotOperator").withArgs(2, w.admin);
+      await w.refuses(w.facility.releaseLost(1, MaxUint256), "NoBreach").withArgs(COVERAGE, 1);
       await enforce();
-      await w.refuses(w.own.releaseLost(2, MaxUint256), "WrongState");
+      await w.refuses(w.facility.releaseLost(2, MaxUint256), "WrongState");
     });
 
     it("takes no purchase option from a lessee", async () => {
       const leaseId = await openLease(w, w.bob, { lotId: 2n, exit: { ...NO_CLAUSES.exit, purchaseAssets: 1n } });
       await w.darken(2);
-      await w.refuses(w.own.releaseLost(2, MaxUint256), "LotOptioned").withArgs(2, leaseId);
+      await w.refuses(w.facility.releaseLost(2, MaxUint256), "LotOptioned").withArgs(2, leaseId);
     });
 
     it("replaces the lot by its book value, which prepays nothing, and leaves the rent with the facility", async () => {
-      const { facility, own } = w;
+      const { facility } = w;
+      await fundAgent();
       const price = 850_000n * USD;
       await w.setBook(1, 850_000n);
       await w.darken(1);
-      await w.refuses(own.releaseLost(1, price - 1n), "PriceAbove").withArgs(1, price, price - 1n);
-      const released = await own.releaseLost(1, price);
+      await w.refuses(facility.releaseLost(1, price - 1n), "PriceAbove").withArgs(1, price, price - 1n);
+      const released = await facility.releaseLost(1, price);
       await expect(released).to.emit(facility, "LossSettled").withArgs(1, price, price);
       await expect(released).to.emit(facility, "Released").withArgs(1);
       await expect(released).to.emit(facility, "PrincipalBooked").withArgs(0, price);
@@ -155,11 +193,12 @@ describe("Facility: a workout", () => {
     });
 
     it("asks for the debt once if all lots are lost", async () => {
+      await fundAgent();
       const debt = await w.facility.netDebtAssets();
       for (const lotId of [1, 2]) {
         await w.setBook(lotId, 1n);
         await w.darken(lotId);
-        await w.own.releaseLost(lotId, MaxUint256);
+        await w.facility.releaseLost(lotId, MaxUint256);
       }
       expect(await w.facility.principalAssets(), "the debt, and the second book value").to.equal(debt + USD);
       await w.runDate(w.facility);
@@ -168,7 +207,8 @@ describe("Facility: a workout", () => {
   });
 
   describe("close after a casualty", () => {
-    const lose = (lotId: number) => w.darken(lotId).then(() => w.own.releaseLost(lotId, MaxUint256));
+    beforeEach(fundAgent);
+    const lose = (lotId: number) => w.darken(lotId).then(() => w.facility.releaseLost(lotId, MaxUint256));
 
     for (const lotIds of [
       [1, 2],
@@ -192,7 +232,7 @@ describe("Facility: a workout", () => {
     };
 
     it("is for the administrator, once the sponsor holds the last unit of every class", async () => {
-      await w.refuses(w.undeclared.unwind(), "WrongState");
+      await w.refuses(w.unlisted.unwind(), "WrongState");
       await tender();
       await expect(w.own.unwind()).to.be.revertedWithCustomError(w.facility, "AccessManagedUnauthorized");
       for (const i of [2, 1, 0]) {
@@ -211,7 +251,8 @@ describe("Facility: a workout", () => {
     });
 
     it("returns the leases of lost lots too, and cannot be blocked by what became of such a lot", async () => {
-      for (const lotId of [2, 1]) await w.darken(lotId).then(() => w.own.releaseLost(lotId, MaxUint256));
+      await fundAgent();
+      for (const lotId of [2, 1]) await w.darken(lotId).then(() => w.facility.releaseLost(lotId, MaxUint256));
       await tender();
       await w.registry.connect(w.sponsor).offerLien(1, w.carol);
       await w.registry.connect(w.carol).takeLien(1);

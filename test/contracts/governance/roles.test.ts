@@ -5,6 +5,7 @@ import { INTERFACES, send } from "../../../server/protocol/contracts.ts";
 import { PUBLIC_ROLE_ID } from "../../../server/protocol/restricted.ts";
 import { CONTRACT_ROLES, OFFICES, RESTRICTIONS, ROLES, type RoleName } from "../../../server/deploy/governance.ts";
 import { facilityCalls } from "../../../server/deploy/handover.ts";
+import { NO_DEBT_TERMS, NO_TERMS } from "../facilityWorld.ts";
 import { callOf, samplesOf, startDeployed, verbsOf, type Deployed, type Sample } from "../governanceWorld.ts";
 
 // Tests the roles on the system as it is really deployed, seeded and handed over.
@@ -127,7 +128,8 @@ describe("Governance", function () {
         it("refuses a stranger, the deployer and every other role", async () => {
           const target = d.targetOf(restriction);
           const { data } = callOf(restriction, samples);
-          const others = OFFICES.filter((office) => office !== role).map((office) => d.cast.offices[office].address);
+          const seat = role === "ENFORCER" ? "AGENT" : role;
+          const others = OFFICES.filter((office) => office !== seat).map((office) => d.cast.offices[office].address);
           for (const from of [STRANGER, d.cast.admin.address, ...others]) {
             expect(await d.outcome(from, target, data), from).to.equal("AccessManagedUnauthorized");
             const ways = [
@@ -268,7 +270,13 @@ describe("Governance", function () {
         const settings: unknown[] = [...seeded!.args.settings];
         const raiseUntilAt = (await d.nowAt()) + 10 * 86_400;
         settings.splice(RAISE_UNTIL_INDEX, 2, raiseUntilAt, raiseUntilAt + 30 * 86_400);
-        const create = INTERFACES.facilities.encodeFunctionData("create", [settings as never]);
+        const create = INTERFACES.facilities.encodeFunctionData("createWithOwnership", [
+          settings as never,
+          NO_TERMS,
+          NO_DEBT_TERMS,
+          false,
+          STRANGER,
+        ]);
         await d.advanceTo((await d.schedule(ISSUER, facilities, create)) + 1);
         const receipt = await send(d.as(ISSUER).authority.execute(facilities, create));
         const events = receipt.logs.map((log) => INTERFACES.facilities.parseLog(log));

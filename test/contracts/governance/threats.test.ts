@@ -30,7 +30,7 @@ describe("the threats of offices", function () {
       const holder =
         role in CONTRACT_ROLES
           ? d.deployment.addresses[CONTRACT_ROLES[role as keyof typeof CONTRACT_ROLES][0]]
-          : d.cast.offices[role as Office].address;
+          : d.cast.offices[role === "ENFORCER" ? "AGENT" : (role as Office)].address;
       const [isMember, delaySec] = await d.contracts.authority.hasRole(ROLES[role].roleId, holder);
       expect([isMember, delayText(Number(delaySec))], role).to.deep.equal([true, waits]);
     }

@@ -121,15 +121,9 @@ describe("Leases: rounding", () => {
   it("a year's rent, as a facility's rules see it, is rounded down after renewal and credits", async () => {
     const w = await enforcementWorld();
     const now = await w.networkHelpers.time.latest();
-    const settings = { ...w.dealSettings, raiseUntilAt: now + DAY, firstPaymentAt: at("2027-01-31") };
     const rules = { minRentBps: 2_000, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
-    const address = await w.facilities.createWithLetting.staticCall(settings, rules);
-    await w.facilities.createWithLetting(settings, rules);
-    const facility = await w.ethers.getContractAt("Facility", address);
-    for (const [i, holder] of [w.alice, w.bob, w.carol].entries()) {
-      await w.asset.connect(holder).approve(address, 2n ** 200n);
-      await facility.connect(holder).subscribe(i, settings.classes[i]!.terms.targetAssets);
-    }
+    const facility = await w.subscribed(await w.createdWith({ letting: rules }, { raiseUntilAt: now + DAY }));
+    const address = await facility.getAddress();
     await facility.startFunding();
     await w.registry.connect(w.sponsor).offerLien(LOT_1, address);
     await facility.connect(w.sponsor).draw(LOT_1, w.unit);

@@ -140,36 +140,16 @@ describe("Leases: the price of a lot that waits for its hand-over", () => {
     expect(await collectable(w.alice.address)).to.equal(price);
   });
 
-  it("counts as cash of a facility that took the lease over, which has it once anyone hands the lot over", async () => {
-    price = 750_000n * w.unit;
+  it("cannot be paid once a facility that did not list the lease has taken it over", async () => {
     const leaseId = await letTo(w.sponsor.address);
     await w.perform();
-    await buy(leaseId);
-    expect(await w.facility.cashAssets()).to.equal(price);
-    expect(await w.facility.releaseAssets(2n, w.asset)).to.equal(
-      (await w.facility.netDebtAssets()) + 200_000n * w.unit,
-    );
-    await settle(w, leaseId, 0n);
-    await w.facility.connect(w.mallory).completePurchase(LOT_1);
-    expect(await w.registry.lienHolder(LOT_1)).to.equal(ZeroAddress);
-    await w.facility.collect();
-    expect(await w.facility.collectionsAssets()).to.equal(price);
+    await expect(buy(leaseId)).to.be.revertedWithCustomError(w.leases, "Lease_PriceTooLow");
   });
 
   it("is paid at once to a facility that listed the lease", async () => {
     const leaseId = await letTo(w.sponsor.address);
-    const settings = { ...w.dealSettings, raiseUntilAt: at("2027-01-10") };
-    const letting = { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
-    const terms = { letting, listings: [{ lotId: LOT_1, leaseId }], datesAt: [], bonds: ZeroAddress };
-    const facility = await w.ethers.getContractAt(
-      "Facility",
-      await w.facilities.createWithTerms.staticCall(settings, terms),
-    );
-    await w.facilities.createWithTerms(settings, terms);
-    for (const [i, holder] of [w.alice, w.bob, w.carol].entries()) {
-      await w.asset.connect(holder).approve(facility, 2n ** 200n);
-      await facility.connect(holder).subscribe(i, settings.classes[i]!.terms.targetAssets);
-    }
+    const listings = [{ lotId: LOT_1, leaseId }];
+    const facility = await w.subscribed(await w.createdWith({ listings }, { raiseUntilAt: at("2027-01-10") }));
     await facility.startFunding();
     await w.registry.connect(w.sponsor).offerLien(LOT_1, facility);
     await facility.connect(w.sponsor).draw(LOT_1, price);

@@ -10,6 +10,7 @@ import {
   CURE_SEC,
   R,
   enforcementWorld,
+  listLease,
   openLease,
   settle,
   type EnforcementWorld,
@@ -77,6 +78,7 @@ describe("Facility: what enforcement would give the classes", () => {
 
   it("is what closing pays between two dates, to the second of interest", async () => {
     await w.enforce();
+    await w.depreciate();
     for (const lotId of w.lotIds) {
       await w.facility.startAuction(lotId);
       await w.facility.connect(w.alice).buy(lotId, 2n ** 128n);
@@ -272,11 +274,13 @@ describe("Facility: what enforcement would give the classes", () => {
     });
 
     it("is void once a lot is bought by its lessee, whose price is in the cash", async () => {
-      await w.perform();
-      const { valuation, appraise } = await valued();
-      const leaseId = await openLease(w, w.lessee, {
+      const listed = await listLease(w, w.lessee, {
         exit: { ...NO_EXIT, purchaseAssets: 750_000n * w.unit, minPeriodCount: 0n },
       });
+      const { leaseId } = listed;
+      w = listed;
+      await w.perform();
+      const { valuation, appraise } = await valued();
       await w.networkHelpers.time.increase(2n * DAY_SEC);
       await appraise();
       await valuation.classPriceWad(w.facility, A);

@@ -120,8 +120,8 @@ describe("Valuation: what ranks above the classes, and what they own", () => {
       await w.time.increase(6 * DAY);
       await w.facility.declareInterestDefault(A);
       expect(await exitAssets()).to.equal(usd(625_000));
-      await w.facility.startAuction(w.lotId);
-      await w.time.increase(7 * DAY);
+      await w.facility.offerLot(w.lotId, usd(490_000)); // half of the start, which has a year's rent
+      await w.time.increase(30 * DAY);
       expect(await exitAssets()).to.equal((await w.facility.forcedPriceAssets(w.lotId)) - usd(20_000));
     });
 
@@ -178,7 +178,7 @@ describe("Valuation: what ranks above the classes, and what they own", () => {
         [400_000, 400_000],
       ] as const) {
         await facility.startAuction(lotId);
-        await time.increase(7 * DAY);
+        await time.increase(30 * DAY);
         const worth = await w.lotValue.appraise(facility, w.asset, [lotId]);
         expect([worth.exitAssets, worth.entryAssets]).to.deep.equal([usd(exit), usd(entry)]);
       }

@@ -1,5 +1,6 @@
 import { expect } from "chai";
 import { capitalFixture, type CapitalFixture } from "../capitalFixture.ts";
+import { addFacility, addLot } from "../capitalMore.ts";
 import { DAY, HOUR, UNIT } from "../capitalStage.ts";
 import { DAY_SEC, deployFacility, ethers, networkHelpers, usd } from "../valuationWorld.ts";
 
@@ -48,21 +49,27 @@ describe("Valuation: what operator and lessee sign", () => {
       const { leases, mallory, networkHelpers } = w;
       const now = await networkHelpers.time.latest();
       const rent = 30_000n * UNIT;
-      const leaseId = await w.openLease(1n, mallory, {
+      const lotId = await addLot(w);
+      const leaseId = await w.openLease(lotId, mallory, {
         startAt: now - (now % DAY),
         baseRentAssets: rent,
         exit: { ...NO_EXIT, terminationFeeAssets: 0n, purchaseAssets: 750_000n * UNIT },
       });
+      const facility = await addFacility(w, [lotId], [{ lotId, leaseId }]);
+      const appraiseEntry = async () => {
+        await w.report();
+        await w.valuation.appraise(facility, [lotId]);
+        return (await w.valuation.facilityValue(facility)).entryAssets;
+      };
       await networkHelpers.time.increase(20 * DAY);
       await leases.connect(mallory).purchase(leaseId);
       await refresh(2 * HOUR);
-      const before = await entryAssets();
+      const before = await appraiseEntry();
       await leases.settle(leaseId, 0);
       const [owed] = await leases.receivable(leaseId, 0);
       expect(owed).to.be.above(rent / 2n);
       await leases.connect(mallory).pay(leaseId, 0, owed);
-      await w.appraise();
-      expect(await entryAssets()).to.be.at.most(before);
+      expect(await appraiseEntry()).to.be.at.most(before);
     });
   });
 
