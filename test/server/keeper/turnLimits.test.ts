@@ -16,6 +16,7 @@ const USUAL = {
   "valuation.workingShareBps": LACKING,
   "facility.asset": at("asset"),
   "facility.state": stateOf("EarlyAmortisation"),
+  "facility.covenants": { maxLtvBps: 0n },
   "facility.lotCount": 0n,
   "facility.classCount": 1n,
   "facility.ledgerAssets": 0n,

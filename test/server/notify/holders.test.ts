@@ -14,7 +14,8 @@ import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import { fund, presentCredential } from "../../../world/seed.ts";
 import { advanceTo, START_AT, startRunning, startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
 
-// Deals without a keeper, whose oracles never report. Lease 1 has a fixed rent, and lease 2 an hourly one.
+// Deals without a keeper, whose oracles never report. Lease 1 has a fixed rent, and lease 2 an hourly one,
+// except in today's purchase.
 
 describe("notify: calls that nobody sends", () => {
   let world: RunningWorld;
@@ -60,8 +61,8 @@ describe("notify: calls that nobody sends", () => {
     await send(telemetry.halt((await telemetry.lastEpoch()) + 1n));
   };
 
-  describe("in a callable purchase", () => {
-    before(() => start({ isPurchase: true, callableAt: START_AT + 30 * DAY_SEC }));
+  describe("in a loan", () => {
+    before(() => start({ isListed: true }));
     after(stop);
 
     it("warns of lost hourly rent while a report can still come, and again a week before the silence", async () => {
@@ -98,6 +99,14 @@ describe("notify: calls that nobody sends", () => {
       expect(`${notice!.severity} ${notice!.text}`).to.match(/^critical .*can default although the lessee has paid/);
       await send(as(world.cast.admin).telemetry.resolve(false));
     });
+  });
+
+  describe("in a callable purchase", () => {
+    before(async () => {
+      await start({ isPurchase: true, callableAt: START_AT + 30 * DAY_SEC });
+      await goTo(360);
+    });
+    after(stop);
 
     const rate = (maxAgeSec: number) =>
       send(

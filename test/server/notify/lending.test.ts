@@ -80,6 +80,9 @@ describe("notify: lending, on a chain", () => {
     market = marketsIn(world.deployment)[0]!;
     borrower = world.cast.investors[0]!;
     const { authority } = as(world.cast.admin);
+    // Only the rent of lease 1 is to count in the value.
+    const withdrawn = { asOfAt: await now(), maxAgeSec: 0, lesseeBucket: 4 };
+    await send(as(world.cast.admin).valuation.rate(world.cast.lessees[1]!, withdrawn));
     const guardianId = AUTHORITY_ROLES.indexOf("guardian");
     const { selector } = INTERFACES.markets.getFunction("pauseBorrowing");
     await send(authority.setTargetFunctionRole(world.deployment.addresses.markets, [selector], guardianId));
