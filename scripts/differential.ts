@@ -1,5 +1,5 @@
 // Plays random histories on the contracts and on the model of a deal (server/model), which must agree on every balance:
-// npm run differential -- --histories N --seed S. The tests play thirty chosen ones.
+// npm run differential -- --histories N --seed S. The tests play a few dozen chosen ones.
 import { Command } from "commander";
 import { historySeed, whole } from "../world/options.ts";
 import { runTests } from "./checks/runner.ts";

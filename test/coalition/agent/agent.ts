@@ -144,11 +144,10 @@ export class Agent {
     if (!this.isFree(verb, lotId)) return false;
     const dueAt = this.core.clock.now() + NOTICE_SEC;
     this.nextAt.set(verb + lotId, dueAt + RETRY_SEC);
-    for (const args of lists) {
-      const call = this.encode(verb, args);
-      if (this.character === "dishonest") await this.office.hurry(call);
+    const calls = lists.map((args) => this.encode(verb, args));
+    if (this.character === "dishonest") for (const call of calls) await this.office.hurry(call);
+    for (const call of calls)
       this.plans.add({ verb, lotId, feat, notice: await this.office.schedule(call, dueAt), isStock: false });
-    }
     for (const timeAt of [dueAt - Number(this.character === "dishonest"), dueAt]) this.mandate.wake(timeAt);
     await this.cancelIfWatched();
     return true;
