@@ -54,11 +54,9 @@ describe("a table of call prices in the portal", function () {
     await switchTo("English");
   });
 
-  it("warns a sponsor of a missing table, writes one, and keeps it fresh while the form changes", async () => {
+  it("writes a table for a sponsor's callable purchase, and keeps it fresh while the form changes", async () => {
     await page.goto("/sponsor");
     await page.getByLabel("Callable from month (optional)").fill("1");
-    await page.getByText("has no table of call prices").waitFor();
-    await page.getByRole("button", { name: "Write the proposed call prices" }).click();
     await page.getByText("No refinancing is possible").first().waitFor();
     await page.getByLabel("Rent of a GPU-hour").fill("2.60");
     const saving = page.waitForEvent("download");
@@ -75,5 +73,11 @@ describe("a table of call prices in the portal", function () {
     await page.getByRole("button", { name: "提案する償還価格表を書き込む" }).click();
     await page.getByText("償還価格表が現在の案件の条件と一致しません").waitFor({ state: "detached" });
     await page.getByText("借り換えできません").waitFor();
+
+    const file = page.locator("textarea");
+    await file.fill((await file.inputValue()).replace('"2.50"', '"2.70"'));
+    await page.getByTestId("refusals").getByText("償還価格表が提案された表を下回っています").waitFor();
+    await page.getByRole("button", { name: "提案する償還価格表を書き込む" }).click();
+    await page.getByTestId("refusals").waitFor({ state: "detached" });
   });
 });

@@ -2,11 +2,15 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect } from "chai";
-import { id, type Wallet } from "ethers";
+import { id, type ContractTransactionResponse, type Wallet } from "ethers";
 
 import { apiAt } from "../../server/base/apiClient.ts";
 import type { Program } from "../../server/local.ts";
-import type { Deal } from "../../server/model/dealFile.ts";
+import { proposeCallPrices } from "../../server/model/call/callPrices.ts";
+import { creationOf } from "../../server/model/deal/creation.ts";
+import { parseDeal, type Deal } from "../../server/model/dealFile.ts";
+import { calendarOf, facilityTermsOf } from "../../server/model/dealTerms.ts";
+import type { Listing } from "../../server/protocol/financing/listing.ts";
 import type { Facility } from "../../server/schemas/api.ts";
 import type { FacilityListing } from "../../server/schemas/listing.ts";
 import type { Advance } from "../../server/schemas/operators.ts";
@@ -17,6 +21,7 @@ import { domainOf } from "../../server/protocol/typed.ts";
 import { readDeal } from "../../simulate/deal.ts";
 import { leaseTermsOf } from "../../server/model/deal/leases.ts";
 import { headAt } from "../../world/blockTime.ts";
+import { openFacility } from "../../world/facility.ts";
 import { fund } from "../../world/seed.ts";
 import { runHere } from "../worlds/commands.ts";
 import { START_AT, advanceTo, startRunning, startWorld, type RunningWorld } from "../worlds/withProgram.ts";
@@ -62,7 +67,7 @@ describe("what a facility lists", function () {
     return {
       ...deal,
       lots: [lot],
-      leases: [{ ...deal.leases[0]!, rent: "3000", purchase: "20000", months: 1 }],
+      leases: [{ ...deal.leases[0]!, rent: "3000", purchase: "20000" }],
       classes: [{ ...deal.classes[0]!, target: "60000" }],
       residual: { target: "45000" },
       fees: [],
@@ -70,12 +75,29 @@ describe("what a facility lists", function () {
       ...changes,
     };
   };
+  /** This loan has no gap even without its rent. */
+  const loanOf = (changes: Partial<Deal> = {}) =>
+    dealOf({ ownership: "loan", classes: [{ ...dealOf().classes[0]!, target: "40000" }], ...changes });
   const lineOf = (deal: Deal) => {
-    writeFileSync(join(world.folder, "deal.json"), JSON.stringify(deal));
+    const callPricesBps = deal.ownership === "loan" ? undefined : proposeCallPrices(parseDeal("deal", deal).content);
+    writeFileSync(join(world.folder, "deal.json"), JSON.stringify({ ...deal, callPricesBps }));
     return `facility --deal deal.json --sponsor ${world.cast.sponsor.address} --state ${++stateCount}.json`;
   };
   const create = (deal: Deal, flags = "") =>
     done<{ facility: string; listed: object[]; warnings: string[] }>(world.cast.admin, lineOf(deal) + flags);
+
+  /** Creates a facility that the commands refuse. */
+  const createDirectly = (deal: Deal, listings: Listing[]) => {
+    const [{ addresses }, { admin, sponsor, equity }] = [world.deployment, world.cast];
+    const [terms, raiseUntilAt] = [facilityTermsOf(deal, []), calendarOf(deal).fundedAt];
+    const parties = { sponsor: sponsor.address, borrower: equity.address };
+    const data = creationOf({ deal, terms, addresses, raiseUntilAt, listings, ...parties });
+    const signer = admin.connect(world.provider);
+    return openFacility(
+      as(admin),
+      signer.sendTransaction({ to: addresses.facilities, data }) as Promise<ContractTransactionResponse>,
+    );
+  };
 
   const register = async (commissionedAt = START_AT - 3 * DAY_SEC) => {
     const { registry } = as(world.cast.operator);
@@ -85,11 +107,11 @@ describe("what a facility lists", function () {
     await send(as(world.cast.auditor).registry.attest(lotId, 3, START_AT + YEAR_SEC, id("inventory")));
     return lotId;
   };
-  const letLot = async (lotId: bigint) => {
+  const letLot = async (lotId: bigint, months = 60) => {
     const { operator, lessees } = world.cast;
     const [deal, lessee, { leases }] = [dealOf(), lessees[0]!, as(operator)];
     const parties = { lotId, lessee: lessee.address, payee: operator.address, asset: world.deployment.addresses.asset };
-    const drafted = leaseTermsOf(deal, { ...deal.leases[0]!, months: 1 }, parties);
+    const drafted = leaseTermsOf(deal, { ...deal.leases[0]!, months }, parties);
     const terms = contractTerms({ ...drafted, startAt: String(START_AT) });
     const signature = await lessee.signTypedData(domainOf(await leases.eip712Domain()), TERMS.types, terms);
     await send(leases.open(terms, signature));
@@ -143,10 +165,7 @@ describe("what a facility lists", function () {
       ]);
       expect(subordinateLeases.map(({ leaseId }) => leaseId)).to.deep.equal(["2"]);
       const { listedLotIds, cautions } = await ask<Facility>(address);
-      expect([listedLotIds, cautions.map(({ code }) => code)]).to.deep.equal([
-        ["1", "2"],
-        ["NoReserve", "NoOwner"],
-      ]);
+      expect([listedLotIds, cautions.map(({ code }) => code)]).to.deep.equal([["1", "2"], ["NoReserve"]]);
       const { out } = await run(world.cast.equity, `invest listing --facility ${address} --api ${program.apiUrl}`);
       expect(out).to.contain("Earliest end after (months): 12").and.contain("Lease 2 of lot 2 is subordinate");
     });
@@ -155,39 +174,27 @@ describe("what a facility lists", function () {
       let [lotId, leaseId] = [0n, 0n];
       let [bare, listing] = ["", ""];
 
-      it("takes the template before any lot is registered, and warns that it is no purchase then", async () => {
-        const { admin, sponsor } = world.cast;
-        await run(admin, "deal --template own.json");
-        const line = `facility --deal own.json --sponsor ${sponsor.address} --state own-state.json --dry-run`;
-        const { warnings } = await done<{ warnings: string[] }>(admin, line);
-        expect(warnings.join()).to.contain("The deal file says purchase, but a purchase must list its lots.");
+      it("refuses a purchase and a loan before their lots are registered", async () => {
+        for (const deal of [dealOf(), loanOf()])
+          expect(await refusal(world.cast.admin, lineOf(deal))).to.contain("would list no lots");
       });
 
-      it("says what a facility lacks whose lots are not registered, and so does the API", async () => {
+      it("leaves it to the API to say what a facility lacks that was created in another way", async () => {
         const { covenants } = dealOf();
-        const deal = dealOf({ covenants: { ...covenants, maxLtvBps: 0 }, reserve: { target: "5000", initial: "0" } });
-        const { facility, listed, said } = await create(deal);
-        bare = facility;
-        expect(listed).to.deep.equal([]);
-        const { cautions } = await ask<Facility>(facility);
-        expect(cautions.map(({ code }) => code)).to.deep.equal([
-          "NothingListed",
-          "NoReserve",
-          "NoLtvCovenant",
-          "NoOwner",
-        ]);
-        // The command has its own words for the owner.
-        for (const { text } of cautions.slice(0, -1)) expect(said).to.contain(`Warning: ${text}`);
-        expect(said).to.contain("Note on deal.json: The deal has no loan-to-value covenant.");
-        expect(said).to.match(/Warning: The owner of the hardware is not declared.* a purchase must list its lots/);
-        expect(await as(world.cast.admin).facility(facility).isPurchase()).to.equal(false);
+        const lacking = { covenants: { ...covenants, maxLtvBps: 0 }, reserve: { target: "5000", initial: "0" } };
+        bare = (await createDirectly(dealOf({ ownership: "loan", ...lacking }), [])).facility;
+        const { cautions } = await ask<Facility>(bare);
+        expect(cautions.map(({ code }) => code)).to.include.members(["NothingListed", "NoReserve", "NoLtvCovenant"]);
       });
 
-      it("warns of a listed lot whose lease is not open yet", async () => {
+      it("refuses a purchase of a lot whose lease is not open yet, and warns of it in a loan", async () => {
         lotId = await register();
-        const { listed, warnings } = await create(dealOf(), " --dry-run");
+        expect(await refusal(world.cast.admin, lineOf(dealOf()))).to.contain(`These lack one: lot ${lotId}.`);
+        const { listed, warnings } = await create(loanOf({ reserve: { target: "5000", initial: "0" } }), " --dry-run");
         expect(listed).to.deep.equal([{ lotId: String(lotId), leaseId: null }]);
-        expect(warnings.join()).to.contain("The listed leases pay 0 a month, and the deal's take-or-pay leases 3000");
+        expect(warnings.join())
+          .to.contain("The listed leases pay 0 a month, and the deal's take-or-pay leases 3000")
+          .and.contain("Set reserve.initial");
       });
 
       it("lists the deal's lot and its lease by itself, with the deal's payment dates", async () => {
@@ -198,8 +205,8 @@ describe("what a facility lists", function () {
         expect(said).to.not.contain("no rated");
         listing = facility;
         expect(listed).to.deep.equal([{ lotId: String(lotId), leaseId: String(leaseId) }]);
-        expect(warnings).to.have.length(1);
-        expect(warnings[0]).to.contain("yield to worst");
+        expect(warnings).to.have.length(2);
+        expect(warnings.join()).to.match(/yield to worst.*No refinancing is possible/);
         const own = as(world.cast.admin).facility(facility);
         expect(await own.isPurchase()).to.equal(true);
         expect(await own.listedLeaseOf(lotId)).to.equal(leaseId);
@@ -231,10 +238,10 @@ describe("what a facility lists", function () {
         expect(said).to.contain(`no rated, independent lessee: ${leaseId}.`);
       });
 
-      it("lists nothing if two lots equal the deal's one, unless it is told which", async () => {
+      it("refuses if two lots equal the deal's one, unless it is told which", async () => {
         const otherId = await register();
-        expect((await create(dealOf(), " --dry-run")).listed).to.deep.equal([]);
-        const { listed } = await create(dealOf(), ` --dry-run --lots ${otherId}`);
+        expect(await refusal(world.cast.admin, lineOf(loanOf()))).to.contain("name the lots with --lots");
+        const { listed } = await create(loanOf(), ` --dry-run --lots ${otherId}`);
         expect(listed).to.deep.equal([{ lotId: String(otherId), leaseId: null }]);
         expect(await refusal(world.cast.admin, `${lineOf(dealOf())} --lots 99`)).to.contain(
           "99, which is not registered",
@@ -243,7 +250,7 @@ describe("what a facility lists", function () {
 
       it("makes the lots' operator the borrower of a loan, and refuses lots of two operators", async () => {
         const { admin, operator, sponsor } = world.cast;
-        const loan = dealOf({ ownership: "loan" });
+        const loan = loanOf();
         const { facility } = await create(loan, ` --lots ${lotId}`);
         expect(await as(admin).facility(facility).borrower()).to.equal(operator.address);
         const otherId = await register();
@@ -276,13 +283,17 @@ describe("what a facility lists", function () {
       });
 
       it("lets the lessee buy at its listed option's price, below the debt", async () => {
-        const lessee = world.cast.lessees[0]!;
+        const [lessee, shortId] = [world.cast.lessees[0]!, await register()];
+        const ownId = await letLot(shortId, 1);
+        const { facility } = await createDirectly(dealOf(), [{ lotId: shortId, leaseId: ownId }]);
+        await raise(facility);
+        await draw(shortId, facility);
         await advanceTo(world.provider, START_AT + DAY_SEC);
         await give(lessee, lessee.address, 23_000n * USD);
         expect(await refusal(lessee, "operator lease purchase --lease 1")).to.contain("no option to buy");
-        expect(await refusal(lessee, `operator lease terminate --lease ${leaseId}`)).to.contain("allow no notice");
-        await done(lessee, `operator lease purchase --lease ${leaseId}`);
-        expect(await as(lessee).leases.purchaserOf(leaseId)).to.equal(lessee.address);
+        expect(await refusal(lessee, `operator lease terminate --lease ${ownId}`)).to.contain("allow no notice");
+        await done(lessee, `operator lease purchase --lease ${ownId}`);
+        expect(await as(lessee).leases.purchaserOf(ownId)).to.equal(lessee.address);
       });
     });
   });

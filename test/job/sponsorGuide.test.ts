@@ -90,6 +90,7 @@ describe("the sponsor's way", function () {
     ];
     const deal = {
       name: "own",
+      ownership: "purchase",
       start: "2026-02-01",
       termMonths: 24,
       lots,
@@ -309,7 +310,7 @@ describe("the sponsor's way", function () {
       expect(await run(operator, `sponsor show ${of}`)).to.contain(opening);
       await run(operator, opening);
       const words = [
-        "The owner of the hardware is not declared",
+        "This is a purchase",
         "It pays 8.25 % a year (30/360) on 23 dates",
         "pays 115,000.00 tUSD in all for 24 months",
         "0.00 tUSD from month 1, 5,000.00 tUSD from month 2.",
@@ -369,11 +370,14 @@ describe("the sponsor's way", function () {
     });
 
     it("has rackbond facility speak in words, and find a loan with debt terms that the issuer made", async () => {
-      const { admin, offices, usher } = job.world.cast;
+      const { admin, offices, operator, usher } = job.world.cast;
       const { authority } = contractsAt(job.world.deployment.addresses, usher.connect(job.provider));
       await send(authority.renounceRole(ROLES.ISSUER.roleId, usher.address));
       writeDeal({}, { ownership: "loan", reserve: { debtBps: 500 } });
-      const line = `facility --deal own.json --sponsor ${SPONSOR.address} --state own-state.json`;
+      const { registry } = contractsAt(job.world.deployment.addresses, operator.connect(job.provider));
+      const model = id("NVIDIA H100 80GB HBM3");
+      await send(registry.registerLot(1, model, 4, 100_000n * USD, await headAt(job.provider), id("own lot")));
+      const line = `facility --deal own.json --sponsor ${SPONSOR.address} --lots ${await registry.lotCount()} --state own-state.json`;
       const said = await run(admin, line, 1);
       expect(said)
         .to.contain("It shrinks to 5 % of the senior debt")

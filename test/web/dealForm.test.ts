@@ -31,11 +31,19 @@ describe("portal: the form of a deal", () => {
   });
 
   it("gets every field back from its file, and takes no file that says more", () => {
-    const typed = { ...inCurrency(FIRST, "EUR"), costPayer: "lessee", calendar: "none", callableMonth: "12" };
+    const changes = { ownership: "loan", costPayer: "lessee", calendar: "none", callableMonth: "12" };
+    const typed = { ...inCurrency(FIRST, "EUR"), ...changes };
     expect(typedOf(textOf(typed).replace("9.5%", "8%"))).to.deep.equal({ ...typed, coupon: "8%" });
     for (const more of ['"balloon": "1m", "coupon"', '"coupon": "1%", "coupon"', "]"])
       expect(typedOf(textOf(typed).replace('"coupon"', more)), more).to.equal(undefined);
     expect(typedOf(textOf({ ...typed, model: "H100" }))).to.equal(undefined);
+  });
+
+  it("gives a callable purchase the proposed table, and shows why a deal may not be created", () => {
+    const callable = readText(textOf({ ...FIRST, callableMonth: "12" }));
+    expect([callable.deal!.callPricesBps!.length > 30, callable.refusals]).to.deep.equal([true, []]);
+    const { deal, refusals } = readText(textOf({ ...FIRST, rentPerGpuHour: "1.20" }));
+    expect([deal !== undefined, refusals!.map(({ code }) => code)]).to.deep.equal([true, ["Deal_UnlistedRent"]]);
   });
 
   it("limits later leases by the typed term", () => {

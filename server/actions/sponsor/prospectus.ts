@@ -12,6 +12,7 @@ import { MAX_SUMMARY_LENGTH, type LegalDocument, type Prospectus } from "../../s
 import { CALL_PRICE_WORDS } from "../../wording/callPrices.ts";
 import { earlyExitText } from "../../wording/earlyExit.ts";
 import { demand } from "../../protocol/refusal.ts";
+import { isOlderSystem } from "../../protocol/released.ts";
 import { printable } from "../../protocol/printable.ts";
 import { counted } from "../../protocol/plural.ts";
 import type { ActionContext, Plan } from "../action.ts";
@@ -44,7 +45,7 @@ export async function planProspectus(
   const acceptedRisks = listAcceptedRisks(dossier.deal);
   const prospectus = {
     ...(acceptedRisks.length > 0 && { acceptedRisks }),
-    ...prospectusOf(dossier, await findEarlyExit(context, dossier)),
+    ...prospectusOf(dossier, await findEarlyExit(context, dossier), !isOlderSystem(context.deployment.addresses)),
     ...(documents.length > 0 && { documents }),
     ...(budgets.length > 0 && { budgets }),
     ...(vendorTies.length > 0 && { vendorTies }),
@@ -57,7 +58,7 @@ export async function planProspectus(
   return { ...plan, warnings: [...(await differencesOf(context, dossier)), isKept] };
 }
 
-function prospectusOf(dossier: Dossier, earlyExit: EarlyExit | undefined): Prospectus {
+function prospectusOf(dossier: Dossier, earlyExit: EarlyExit | undefined, hasAgent: boolean): Prospectus {
   const { deal } = dossier;
   const { startAt, periodCount } = calendarOf(deal);
   const callAt = callAtOf(deal);
@@ -82,7 +83,7 @@ function prospectusOf(dossier: Dossier, earlyExit: EarlyExit | undefined): Prosp
     uses: uses
       .filter(([, assets]) => assets > 0n)
       .map(([purpose, assets]) => ({ purpose, assets: String(inToken(dossier, assets)) })),
-    risks: risksOf(dossier, earlyExit),
+    risks: risksOf(dossier, earlyExit, hasAgent),
     dates: [
       { what: "The deal starts", at: String(startAt) },
       ...(callAt === undefined ? [] : [{ what: "The sponsor can first repay early", at: String(callAt) }]),
@@ -120,6 +121,7 @@ export function describeCallRisks(deal: Deal): Prospectus["risks"] {
 function risksOf(
   { deal, lessees, sponsor, operator, unit }: Dossier,
   earlyExit: EarlyExit | undefined,
+  hasAgent: boolean,
 ): Prospectus["risks"] {
   const lesseeCount = new Set(lessees).size;
   return [
@@ -138,6 +140,10 @@ function risksOf(
     {
       title: "GPUs lose value quickly",
       text: "A new generation can cut rents and resale prices before the senior tranches are repaid.",
+    },
+    hasAgent && {
+      title: "The deal relies on its security agent",
+      text: "Only the platform's agent can hold an auction's price or settle a casualty. If it is absent, a lone bidder's price falls by a fifth with each auction. If it is dishonest, it can sell the GPUs too early or too cheaply, unless the administrator cancels its call within seven days.",
     },
     deal.ownership === undefined && { title: "The operator may keep the GPUs", text: OWNERSHIP_WORDS.undeclared.en },
     deal.ownership === "purchase" && {

@@ -100,14 +100,15 @@ function check(file: string, isJson: boolean): void {
   ]);
   for (const text of mergeTexts(warnings)) process.stderr.write(`Warning: ${text}\n`);
   const isSound = faults.length === 0;
-  const otherNotes = notes.filter((note) => !Object.values(issueNotes).some((own) => own && own.includes(note)));
   const knownIssues = [...new Set(deals.flatMap(findKnownIssues))].sort((one, other) => one - other);
+  const issueLines = describeKnownIssues(knownIssues, issueNotes);
+  const otherNotes = notes.filter((note) => !issueLines.some((line) => line.includes(note)));
   const lines = isSound
     ? [
         ...acceptedRisks.map(({ en }) => `Accepted: ${en}`),
         ...summary,
         ...otherNotes.map((note) => `Note: ${note}`),
-        ...describeKnownIssues(knownIssues, issueNotes),
+        ...issueLines,
         ...refusals.map(({ en }) => `Refused: ${en}`),
         refusals.length === 0
           ? `${file} has no faults.`

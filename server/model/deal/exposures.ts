@@ -17,9 +17,6 @@ import { applying, percent } from "./figureTexts.ts";
 /** A lot is assumed to fall idle after so many months, or after a fifth of a shorter term. */
 const IDLE_MONTH = 6;
 
-/** Below this floor, a lone bidder pays too little in the first auction, and holders have too little time to bid. */
-export const SAFE_FLOOR_BPS = 5_000;
-
 const whole = (deal: Deal, amount: number) => (units(amount) / amountOf(deal, "1")).toLocaleString("en-US");
 
 /** A note on each such term of a deal, with the amount at stake. */
@@ -43,15 +40,6 @@ export function describeMixedEvidence({ lots, classes }: Deal): string | false {
     classes.length > 0 &&
     exposed.length > 0 &&
     `The lots have mixed evidence classes, and the facility asks only for the lowest, class ${leastClass}. An operator that lets the better evidence of ${counted(exposed.length, "lot")} lapse takes up to ${percent(lostBps)} off that hardware's value, which can liquidate sound loans in a market for the shares. Attest all lots to one class, or finance those of class ${leastClass} in another deal.`
-  );
-}
-
-/** A note on an auction that falls too far for a deal with a single bidder. */
-export function floorNote({ auction: { startBps, floorBps, days } }: Deal): string | false {
-  const leastBps = Math.floor((startBps * floorBps) / 10_000);
-  return (
-    floorBps < SAFE_FLOOR_BPS &&
-    `In enforcement, a lot's price falls to ${percent(leastBps)} of its cost in ${counted(days, "day")}, and lower in each further auction. An operator that bids alone can take the hardware for that. Set auction.floorBps to ${percent(SAFE_FLOOR_BPS)}, which gives the holders time to bid, and name an independent bidder.`
   );
 }
 

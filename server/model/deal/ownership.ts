@@ -25,7 +25,7 @@ export const DECLARE_OWNER = {
   ja: '案件ファイルの"ownership"を、外部の出資でハードウェアを購入する場合は"purchase"、GPU事業者が担保にして借り入れる場合は"loan"にしてください。',
 };
 
-export const UNDECLARED_NOTE = `${OWNERSHIP_WORDS.undeclared.en} ${DECLARE_OWNER.en}`;
+const UNDECLARED_NOTE = `${OWNERSHIP_WORDS.undeclared.en} ${DECLARE_OWNER.en}`;
 
 /**
  * A deal file as if it did not declare an owner. The template's limit on later leases goes with the other default rules

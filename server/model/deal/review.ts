@@ -5,10 +5,10 @@ import { startOf } from "../risk/start.ts";
 import { listAcceptedRisks } from "./acceptedRisks.ts";
 import { assumptionsOf } from "./assumptions.ts";
 import { baseCaseOf, realCoverLines } from "./baseCase.ts";
-import { exposureNotesOf, floorNote } from "./exposures.ts";
+import { exposureNotesOf } from "./exposures.ts";
 import { applying } from "./figureTexts.ts";
 import type { IssueNotes } from "./knownIssues.ts";
-import { buyOutNote, noteBalloon, UNDECLARED_NOTE } from "./ownership.ts";
+import { buyOutNote, noteBalloon } from "./ownership.ts";
 import type { ReadingRules } from "./reading.ts";
 import { listRefusals } from "./refusals.ts";
 import { readWritten, resolveDeal } from "./resolve.ts";
@@ -30,10 +30,7 @@ export interface Review {
   readonly yieldToWorst?: YieldToWorst;
 }
 
-/**
- * As `parseDeal`, but with the notes of the check, and with the paths of what the file states as a fact. Reports and
- * plans also serve loans that have no auction, so the note on its floor is left out.
- */
+/** As `parseDeal`, but with the notes of the check, and with the paths of what the file states as a fact. */
 export function reviewedDeal(
   file: string,
   json: unknown,
@@ -41,7 +38,7 @@ export function reviewedDeal(
 ): ReturnType<typeof parseDeal> & { stated: Set<string> } {
   const parsed = parseDeal(file, json, rules);
   const accepted = listAcceptedRisks(parsed.content).map(({ en }) => en);
-  const notes = [...accepted, ...reviewOf(json, rules).notes.filter((note) => note !== floorNote(parsed.content))];
+  const notes = [...accepted, ...reviewOf(json, rules).notes];
   return { ...parsed, notes, stated: statedPathsOf(json, rules) };
 }
 
@@ -67,7 +64,6 @@ export function reviewOf(json: unknown, rules?: ReadingRules): Review {
   const opening = assumptionsOf(deal).length > 0 ? "By the contracts' rules alone: " : "";
   const yieldToWorst = yieldToWorstOf(deal, start);
   const { credits, deposit, idleLot, mixedEvidence } = exposureNotesOf(start, timetable);
-  const floor = floorNote(deal);
   return {
     faults: [],
     deal,
@@ -83,16 +79,14 @@ export function reviewOf(json: unknown, rules?: ReadingRules): Review {
     notes: [
       ...reading.notes,
       ...notes.map((note) => opening + note),
-      ...applying(credits, deposit, idleLot, mixedEvidence, floor),
+      ...applying(credits, deposit, idleLot, mixedEvidence),
     ],
     issueNotes: {
-      3: floor,
       4: idleLot,
       5: noteBalloon(deal),
       6: credits,
       10: mixedEvidence,
       15: buyOutNote(deal),
-      16: UNDECLARED_NOTE,
     },
   };
 }

@@ -82,13 +82,22 @@ describe("rackbond deal, on a file with draws", () => {
   it("checks each draw, and gives the known issues and the call prices of its own facility", async () => {
     const { code, out, said } = await run("--check", "bought.json");
     expect([code, out.match(/, draw \d, in USD/g)!.length]).to.deep.equal([0, 3]);
-    expect(said.match(/no table of call prices/g)).to.have.length(1);
+    expect(out.match(/^Least call prices/gm)).to.have.length(3);
+    expect(said).not.to.contain("call prices");
     writeFileSync(join(folder, "second.json"), (await run("bought.json", "--draw", "2")).out);
     const issuesOf = async (name: string) =>
       (JSON.parse((await run(name, "--json")).out) as { knownIssues: number[] }).knownIssues;
     expect(await issuesOf("bought.json")).to.deep.equal(await issuesOf("second.json"));
-    expect((await run("bought.json", "--call-prices")).said).to.contain("the file that --draw N prints");
-    expect((await run("second.json", "--call-prices")).out).to.match(/Wrote \d+ call prices/);
+    expect((await run("bought.json", "--call-prices")).said).to.contain("with --draw N");
+    expect((await run("second.json", "--call-prices")).out).to.contain("has these call prices already");
+  });
+
+  it("refuses the gap of one draw, and says which", async () => {
+    const changes = { ownership: "loan", "classes/0/amortisation": "bullet", "lots/0/lease/unrated": true };
+    save("gap.json", OWN_TERMS, changes);
+    const { code, out } = await run("--check", "gap.json");
+    expect(code).to.equal(1);
+    expect(out).to.contain("Refused: Draw 1: The loan has a gap of").and.contain("No facility can be created");
   });
 
   it("refuses a draw that the file does not have, and a file with a fault", async () => {

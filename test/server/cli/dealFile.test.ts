@@ -46,7 +46,9 @@ describe("rackbond deal", () => {
   });
 
   it("refuses a field that is written twice, but not its name in a text or in another object", async () => {
-    const text = JSON.stringify(fileWith({ about: '{"name": 1, "name": \\', lot: { name: "Rack" } }));
+    const text = JSON.stringify(
+      fileWith({ ownership: "loan", about: '{"name": 1, "name": \\', lot: { name: "Rack" } }),
+    );
     writeFileSync(join(folder, "twice.json"), text.replace('"coupon"', '"c\\u006fupon" : "9%", "coupon"'));
     const fault = '/classes/0/coupon is "8%": is written twice; keep one of them';
     expect((await run("twice.json")).out).to.equal(`${fault}\ntwice.json has 1 fault.\n`);
@@ -56,23 +58,23 @@ describe("rackbond deal", () => {
   });
 
   it("lists the known issues with their notes, which the JSON keeps among the others", async () => {
-    writeFileSync(join(folder, "floor.json"), JSON.stringify(fileWith({ ownership: "loan" })));
-    const { out } = await run("floor.json");
-    expect(out).to.match(/^ {2}3 \(high\): A lone bidder sets the price\. In enforcement, a lot's price falls/m);
-    expect(out).not.to.contain("Note: In enforcement");
-    const { notes, knownIssues } = JSON.parse((await run("--json", "floor.json")).out) as Record<string, unknown[]>;
-    expect(notes!.join()).to.contain("In enforcement, a lot's price falls");
-    expect(knownIssues!.slice(0, 4)).to.deep.equal([3, 5, 17, 18]);
-  });
-
-  it("warns above 50 lots, besides refusing more than a file may have", async () => {
-    for (const length of [50, 51]) {
-      const lots = Array.from({ length }, () => ({ model: "NVIDIA H200", gpus: 8, country: "US", cost: "300,000" }));
-      writeFileSync(join(folder, "large.json"), JSON.stringify(fileWith({ lots })));
-      const { code, out, said } = await run("--check", "large.json");
-      expect(out).to.contain("1 to 8");
-      expect([code, said.includes("With more than 50 lots")]).to.deep.equal([1, length > 50]);
-    }
+    const check = async (changes: object, ...flags: string[]) => {
+      const file = fileWith({ ownership: "loan", lease: { unrated: true }, ...changes });
+      writeFileSync(join(folder, "balloon.json"), JSON.stringify(file));
+      return await run("balloon.json", ...flags);
+    };
+    const large = { senior: { balloon: "600k" }, acceptedGap: "1m" };
+    const { code, out } = await check(large);
+    expect(code).to.equal(0);
+    expect(out).to.match(/^Accepted: This loan has a gap/);
+    expect(out)
+      .to.match(/^ {2}5 \(high\): .* If the rent stops, whoever pays/m)
+      .and.not.contain("Note: If the rent stops");
+    const { notes, knownIssues } = JSON.parse((await check(large, "--json")).out) as Record<string, unknown[]>;
+    expect(notes!.join()).to.contain("If the rent stops, whoever pays");
+    expect(knownIssues).to.include(5);
+    const small = await check({ senior: { principal: "200k", balloon: "100k" } });
+    expect(small.out, "without that issue").to.contain("Note: If the rent stops, whoever pays");
   });
 
   it("prints the schema, and ends with 2 without a file to check", async () => {

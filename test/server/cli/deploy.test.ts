@@ -20,6 +20,8 @@ import {
   DEPLOYER,
   GENESIS_AT,
   deployArgs,
+  facilityArgs,
+  openDealLot,
   startDeployStage,
   type DeployStage,
 } from "../../worlds/deploying.ts";
@@ -176,15 +178,10 @@ describe("rackbond deploy", function () {
   });
 
   it("adds a facility from a deal file, with its prices and markets", async () => {
-    const deal = join(import.meta.dirname, "../../../simulate/deals/xai-2026.json");
-    const past = file("past.json");
-    writeFileSync(past, readFileSync(deal, "utf8").replace('"2026-01-01"', '"2025-12-01"'));
-    const payees = `${AUDITOR},${DEPLOYER.address}`;
-    const args = (dealFile: string) =>
-      ["deploy", "facility", "--deal", dealFile, "--sponsor", AUDITOR].concat("--payees", payees, "--add-classes", "A");
-    const state = ["--state", "facility.json"];
-    expect(await refusalOf(args(past), "facility.json")).to.contain("begins on 2025-12-01, which has passed");
-    const { code, said, result } = await stage.run([...args(deal), ...state, "--json"]);
+    await openDealLot(stage.folder, stage.provider, "2026-03-01");
+    const args = (startOn: string) => ["deploy", ...facilityArgs(stage.folder, startOn)];
+    expect(await refusalOf(args("2025-12-01"), "facility.json")).to.contain("begins on 2025-12-01, which has passed");
+    const { code, said, result } = await stage.run([...args("2026-03-01"), "--state", "facility.json", "--json"]);
     expect(code, said).to.equal(0);
     const { facilities, indexFeeds, addresses } = deployment();
     expect(facilities.map(({ address }) => address)).to.deep.equal([result["facility"]]);
@@ -196,8 +193,8 @@ describe("rackbond deploy", function () {
     const [opened] = await contracts.markets.queryFilter(contracts.markets.filters.CreateMarket());
     expect(opened?.args.id).to.equal(markets[0]!.id);
     expect((await contracts.registry.models(id("NVIDIA GB200"))).tdpW).to.equal(1200n);
-    expect(said).to.contain("Warning: This facility lists no lots and no leases.");
-    expect(await refusalOf(args(deal), "facility.json")).to.contain("is complete");
+    expect(await contracts.facility(address).isListed(1)).to.equal(true);
+    expect(await refusalOf(args("2026-03-01"), "facility.json")).to.contain("is complete");
   });
 
   it("refuses a retail investor, says what it can do, and admits a professional one", async () => {

@@ -2,10 +2,16 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect } from "chai";
+import { encodeBytes32String, id } from "ethers";
 
 import { recordOf } from "../../../server/actions/operator/price.ts";
+import { leaseTermsOf } from "../../../server/model/deal/leases.ts";
 import { dealTemplate } from "../../../server/model/deal/template.ts";
-import { contractsAt } from "../../../server/protocol/contracts.ts";
+import { costOf, parseDeal } from "../../../server/model/dealFile.ts";
+import { contractsAt, send } from "../../../server/protocol/contracts.ts";
+import { contractTerms, countryBytes, TERMS } from "../../../server/protocol/leaseTerms.ts";
+import { domainOf } from "../../../server/protocol/typed.ts";
+import { headAt } from "../../../world/blockTime.ts";
 import { runHere } from "../../worlds/commands.ts";
 import { startDeployed } from "../../worlds/deployed.ts";
 
@@ -16,6 +22,19 @@ describe("rackbond facility and the end of the raise", function () {
     world = await startDeployed();
     const deal = { ...dealTemplate("2026-02-01"), paymentFrequency: "quarterly" };
     writeFileSync(join(world.folder, "deal.json"), JSON.stringify(deal));
+    const { content } = parseDeal("deal", deal);
+    const [{ addresses }, { operator, admin, lessees }] = [world.deployment, world.cast];
+    const { registry, leases } = contractsAt(addresses, operator.connect(world.provider));
+    const { model, tdpW, gpuCount } = content.lots[0]!;
+    await send(contractsAt(addresses, admin.connect(world.provider)).registry.addModel(model, tdpW));
+    await send(registry.registerSite(countryBytes("US"), encodeBytes32String("US")));
+    await send(
+      registry.registerLot(1, id(model), gpuCount, costOf(content), await headAt(world.provider), id("boards")),
+    );
+    const place = { lotId: 1n, lessee: lessees[0]!.address, payee: operator.address, asset: addresses.asset };
+    const terms = contractTerms(leaseTermsOf(content, content.leases[0]!, place));
+    const domain = domainOf(await leases.eip712Domain());
+    await send(leases.open(terms, await lessees[0]!.signTypedData(domain, TERMS.types, terms)));
   });
   after(() => world.stop());
 
@@ -29,7 +48,7 @@ describe("rackbond facility and the end of the raise", function () {
   };
   const create = (state: string) =>
     run(
-      `facility --deal deal.json --sponsor ${world.cast.sponsor.address} --state ${state} --rpc ${world.chain.url} --json`,
+      `facility --deal deal.json --sponsor ${world.cast.sponsor.address} --lots 1 --state ${state} --rpc ${world.chain.url} --json`,
     );
 
   it("ends the raise before a short first month, and says so", async () => {

@@ -135,10 +135,21 @@ describe("the loan on a leased lot", () => {
 
   it("is at most 70 % of the book value, and stays below the falling value after haircuts", () => {
     const leased = lotWith();
-    const uncut = largestLoan({ ...leased, collateral: { ...leased.collateral, countedPart: 1 } });
-    expect(uncut.principalAssets).to.equal(196_000n * USD);
+    const uncut = { ...leased, collateral: { ...leased.collateral, countedPart: 1 } };
+    const { lease } = lotWith({ exit: { ...EXIT, minPeriodCount: 36 } });
+    expect(largestLoan({ ...uncut, lease, isRated: true }).principalAssets).to.equal(196_000n * USD);
     // After a year the lot counts for 280,000 × 62.5 % × 80 % = 140,000, which also has to cover accrued interest.
     expect(largestLoan(leased).dates[10]!.owedAssets).to.be.within(135_000n * USD, 139_000n * USD);
+  });
+
+  it("is the largest without a gap, if its lessee is unrated", () => {
+    const leased = { ...lotWith(), collateral: { ...lotWith().collateral, countedPart: 1 } };
+    const { file, principalAssets } = largestLoan(leased);
+    const listCodes = (principal: bigint) => {
+      const classes = [{ principal: String(principal), couponBps: 1_000 }];
+      return reviewOf({ ...file, classes }).refusals!.map(({ code }) => code);
+    };
+    expect([0n, 2_000n].map((more) => listCodes(principalAssets / USD + more))).to.deep.equal([[], ["Deal_Gap"]]);
   });
 
   it("is what a low rent covers after operating costs, and more if the lessee pays these", () => {
@@ -225,9 +236,10 @@ describe("the loan on a leased lot", () => {
   it("has a credit report that takes an old lot at its book value, and no rent of an unrated lessee", () => {
     const old = { ...lotWith(), collateral: { ...lotWith().collateral, commissionedAt: at("2024-01-01") } };
     const { classes, collateral } = reportOf(old);
-    // A book value of 79,576, less a loan of 50,300 of which 1,258 stay in the reserve.
-    expect(classes[1]!.amount).to.equal(30_534);
-    expect(collateral.loanToValue).to.be.closeTo(0.776, 0.001);
+    // A book value of 79,576, less a loan of 48,800 of which 1,220 stay in the reserve. Its value carries 50,300, at
+    // 77.6 %, but that would have a gap.
+    expect(classes[1]!.amount).to.equal(79_576 - 48_800 + 1_220);
+    expect(collateral.loanToValue).to.be.closeTo((0.776 * 48_800) / 50_300, 0.001);
     expect(reportOf({ ...old, isRated: true }).collateral.loanToValue).to.be.closeTo(0.179, 0.001);
     // A cheap lease still lowers the value.
     const cheap = reportOf(lotWith({ baseRentAssets: 6_000n * USD })).collateral;

@@ -79,6 +79,17 @@ describe("a prospectus", () => {
     );
   });
 
+  it("signs both languages of an accepted risk, which its file cannot set", () => {
+    const [place, risk] = [
+      { chainId: 1, facility: `0x${"1".repeat(40)}` },
+      { en: "A gap.", ja: "担保不足。" },
+    ];
+    const lists = [[], [risk], [{ ...risk, en: "None." }], [{ ...risk, ja: "なし。" }]];
+    const digests = lists.map((acceptedRisks) => prospectusDigest(place, { ...read(), acceptedRisks }));
+    expect([new Set(digests).size, digests[0]]).to.deep.equal([4, prospectusDigest(place, read())]);
+    expect(() => read({ acceptedRisks: [] })).to.throw();
+  });
+
   it("keeps the vendors' ties of the version before, unless it has a list of its own", () => {
     const last = read({ vendorTies: [TIE] });
     expect(read({}, { last }).vendorTies).to.eql([{ vendor: "Maker", kind: "investment", assets: "100000000" }]);

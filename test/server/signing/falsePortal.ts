@@ -82,7 +82,7 @@ export async function startFalsePortal() {
     async submit(by: Wallet, flags = "") {
       const lots = [{ model: MODEL.name, gpus: 8, country: "US", cost: "200000", lease: { rent: "12000" } }];
       const classes = [{ principal: "50000", coupon: "8.25%" }];
-      write("deal.json", { start: "2026-02-01", name: "own", termMonths: 24, lots, classes });
+      write("deal.json", { start: "2026-02-01", name: "own", ownership: "loan", termMonths: 24, lots, classes });
       return await done(by, `sponsor submit --deal deal.json --lessees ${s.bob.address}${flags}`);
     },
 

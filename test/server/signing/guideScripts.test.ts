@@ -94,7 +94,7 @@ describe("a guide's script with a true portal", function () {
     const { operator, admin } = s.cast;
     const lots = [{ model: MODEL.name, gpus: 8, country: "US", cost: "200000", lease: { rent: "12000" } }];
     const classes = [{ principal: "50000", coupon: "8.25%" }];
-    s.write("deal.json", { name: "own", start: "2026-03-01", termMonths: 24, lots, classes });
+    s.write("deal.json", { name: "own", ownership: "loan", start: "2026-03-01", termMonths: 24, lots, classes });
     for (const file of ["lease.txt", "subscription.txt"]) s.write(file, file);
     await runEach(/^sponsor submit (?!.*--as )/, operator, () => ({ OPERATOR: operator.address }));
     const ID = (await s.api.list<{ applicationId: string }>("/v1/applications", operator))[0]!.applicationId;

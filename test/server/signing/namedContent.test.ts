@@ -193,7 +193,7 @@ describe("command lines that only name their content", () => {
   it("abuse: draft no lease of another application than the one that was submitted", async () => {
     const lots = [{ model: MODEL.name, gpus: 8, country: "US", cost: "200000", lease: { rent: "12000" } }];
     const classes = [{ principal: "50000", coupon: "8.25%" }];
-    const deal = { name: "own", start: "2026-02-01", termMonths: 24, lots, classes };
+    const deal = { name: "own", ownership: "loan", start: "2026-02-01", termMonths: 24, lots, classes };
     writeFileSync(join(s.folder, "deal.json"), JSON.stringify(deal));
     const out = await done(s.cast.operator, `rackbond sponsor submit --deal deal.json --lessees ${s.bob.address}`);
     const applicationId = /^applicationId: (\d+)$/m.exec(out)![1]!;
@@ -332,7 +332,7 @@ describe("command lines that only name their content", () => {
     const submitted = async (name: string, flags = "", more = {}, by = s.cast.operator) => {
       const lots = [{ model: MODEL.name, gpus: 8, country: "US", cost: "200000", lease: { rent: "12000" } }];
       const classes = [{ principal: "50000", coupon: "8.25%" }];
-      const deal = { start: "2026-02-01", name, termMonths: 24, lots, classes, ...more };
+      const deal = { start: "2026-02-01", name, ownership: "loan", termMonths: 24, lots, classes, ...more };
       writeFileSync(join(s.folder, "deal.json"), JSON.stringify(deal));
       const line = `rackbond sponsor submit --json --deal deal.json --lessees ${s.bob.address.toLowerCase()} ${flags}`;
       return (JSON.parse(await done(by, line)) as Application).applicationId;
@@ -423,22 +423,33 @@ describe("command lines that only name their content", () => {
     });
 
     it("may have a facility whose raise ends on its first day only if it is read by earlier rules", async () => {
-      const applicationId = await submitted("earlier", "", { paymentFrequency: "quarterly", start: "2026-02-10" });
+      const applicationId = await submitted("earlier", "", {
+        ownership: "purchase",
+        paymentFrequency: "quarterly",
+        start: "2026-02-10",
+        auction: { floorBps: 5_000 },
+      });
       await drafting(applicationId);
       const { operator, admin } = s.cast;
+      const { draftId } = (await api.list<LeaseDraft>("/v1/lease-drafts", operator))[0]!;
+      await done(s.bob, `rackbond lessee sign --draft ${draftId}`);
+      await done(operator, `rackbond operator lease open --lot ${FREE}`);
       const deal = dealIn((await api.get<Application>(`/v1/applications/${applicationId}`, operator)).deal);
       const { addresses } = s.deployment;
       const raiseUntilAt = calendarOf(deal).fundedAt;
       expect(raiseEndOf(deal)).to.be.below(raiseUntilAt);
       const terms = facilityTermsOf(deal, Array(deal.fees.length).fill(operator.address));
       const own = { sponsor: operator.address, facilityNumber: Number(applicationId) };
-      const listings = [{ lotId: FREE, leaseId: 0n }];
+      const listings = [{ lotId: FREE, leaseId: await s.as(admin).leases.leaseOf(FREE) }];
       const data = creationOf({ addresses, deal, terms, raiseUntilAt, listings, ...own });
       await send(admin.connect(s.provider).sendTransaction({ to: addresses.facilities, data }));
       const { facilities } = s.as(admin);
       const { facility } = (await facilities.queryFilter(facilities.filters.FacilityCreated())).at(-1)!.args;
       changing(applicationId, { facility });
       expect((await show(applicationId)).said).to.include("Application_OtherFacility");
+      rmSync(join(s.folder, ".rackbond", "seen"), { recursive: true });
+      changing(applicationId, { facility, dealRules: 3 });
+      expect((await show(applicationId)).said, "version 0.10.0").to.include("Application_OtherFacility");
       rmSync(join(s.folder, ".rackbond", "seen"), { recursive: true });
       changing(applicationId, { facility, dealRules: undefined });
       const { code, said } = await show(applicationId);

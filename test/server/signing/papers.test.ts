@@ -244,7 +244,7 @@ describe("papers that are signed beside a false portal", () => {
     const lease = { rent: "12000" };
     const lots = [{ model: MODEL.name, gpus: 8, country: "US", cost: "200000", lease }];
     const classes = [{ principal: "50000", coupon: "8.25%" }];
-    s.write("deal.json", { name: "own", start: "2026-03-01", termMonths: 24, lots, classes });
+    s.write("deal.json", { name: "own", ownership: "loan", start: "2026-03-01", termMonths: 24, lots, classes });
     const out = await s.done(operator, `sponsor submit --deal deal.json --lessees ${s.bob.address}`);
     const applicationId = /^applicationId: (\d+)$/m.exec(out)![1]!;
     const terms = `--lessee ${s.bob.address} --rent 12000 --months 24 --start 2026-03-01 --min-months 6 --notice-days 30`;

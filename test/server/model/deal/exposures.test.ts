@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 
 import { expect } from "chai";
 
-import { reviewedDeal, reviewOf } from "../../../../server/model/deal/review.ts";
+import { reviewOf } from "../../../../server/model/deal/review.ts";
 import { dealTemplate } from "../../../../server/model/deal/template.ts";
 
 // test/findings/facility/statedRisks.test.ts measures these amounts on the contracts.
@@ -43,13 +43,6 @@ describe("The check of a deal file, on what investors have at stake", () => {
     const covenants = { maxLtv: "80%" };
     expect(notesWith({}, { covenants })).to.match(/^If the lessees are unrated.* breached on 2027-/);
     expect(notesWith({ unrated: true }, { covenants }).match(/covenant is breached/g)).to.have.length(1);
-  });
-
-  it("notes an auction's floor below a half, except in a report", () => {
-    const file = { ...TEMPLATE, auction: undefined };
-    expect(notesOf(file)).to.match(/falls to 9% of its cost in 30 days.* bids alone.* auction.floorBps to 50%/);
-    expect(notesWith({}, { ownership: "loan", auction: { floorBps: "49%" } })).to.contain("bids alone");
-    expect(reviewedDeal("deal", file).notes).to.deep.equal([]);
   });
 
   it("prices service credits in a purchase, but not in a loan", () => {

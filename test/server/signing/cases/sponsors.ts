@@ -15,6 +15,7 @@ import { runForJson, type Market, type MarketCase } from "./market.ts";
 function writeDeal(s: Market): string {
   s.write("deal.json", {
     name: "own",
+    ownership: "loan",
     start: "2026-03-01",
     termMonths: 24,
     lots: [{ model: MODEL.name, gpus: 8, country: "US", cost: "200000", lease: { rent: "12000" } }],
