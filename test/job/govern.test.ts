@@ -17,6 +17,7 @@ import {
   ORACLES,
   deployArgs,
   facilityArgs,
+  openDealLot,
   startDeployStage,
   type DeployStage,
 } from "../worlds/deploying.ts";
@@ -113,6 +114,7 @@ describe("governing by command", function () {
     await stage.provider.send("anvil_impersonateAccount", [MULTISIG]);
     const deployed = await run(DEPLOYER, deployArgs());
     expect(deployed.code, deployed.said).to.equal(0);
+    await openDealLot(stage.folder, stage.provider, "2026-03-01");
     const seats = Object.fromEntries(OFFICES.map((office) => [office, OFFICER.address]));
     writeFileSync(
       file("seats.json"),
@@ -140,7 +142,7 @@ describe("governing by command", function () {
     expect(await govern(OFFICER, "call facilities.pause --dry-run")).to.include({ isSent: false });
     expect(await contracts().facilities.isPaused()).to.equal(false);
     await govern(OFFICER, "call facilities.pause");
-    expect(await refusal(OFFICER, "call registry.revokeAttestation 1 1")).to.contain("Registry_");
+    expect(await refusal(OFFICER, "call registry.revokeAttestation 2 1")).to.contain("Registry_");
     await stage.fund(OFFICER.address, 0n);
     const dry = await run(OFFICER, ["govern", "call", "facilities.pause", "--dry-run"]);
     expect(dry.out).to.contain("function: pause");
@@ -243,6 +245,15 @@ describe("governing by command", function () {
     expect(await stage.provider.getTransactionCount(DEPLOYER.address)).to.equal(nonce + 1);
   });
 
+  it("creates no facility without an agent, or whose raise would end before it has its roles", async () => {
+    const create = async (startOn: string) =>
+      (await run(OFFICER, [...facilityArgs(stage.folder, startOn), "--state", "refused.json", "--dry-run"])).said;
+    await passDays(53);
+    expect(await create("2026-03-01")).to.contain("until the administrator has given the facility its roles");
+    await govern(COLLEAGUE, "renounce AGENT");
+    expect(await create("2026-03-01")).to.contain("govern grant AGENT ADDRESS");
+  });
+
   for (const [who, payer] of [
     ["the issuer", OFFICER],
     ["a key without an office", DEPLOYER],
@@ -268,7 +279,7 @@ describe("governing by command", function () {
           await (from === MULTISIG ? importIntoSafe(safeFile) : govern(OFFICER, `send ${safeFile}`));
         return toSign.length > 0 ? await advance() : [...new Set(open.map(({ step }) => step.split(" ")[0]!))];
       };
-      expect(await advance()).to.deep.equal(["curve", "model", "facility"]);
+      expect(await advance()).to.deep.equal(["curve", "facility"]);
       await passDays(2);
       expect(await advance()).to.deep.equal(["access"]);
       await passDays(5);

@@ -105,7 +105,10 @@ describe("Commands played to their end", () => {
         await unpaid.restore();
         await wait(1);
         await loan.facility.declareCoverage(small!, (Math.floor((await w.time.latest()) / DAY) - 2) * DAY);
-        await expectMoved(w.operator, `workout release-lost --lot ${small}`, "priceAssets", -1);
+        await w.done(w.admin, `workout release-lost --lot ${small}`);
+        await w.time.increase(7 * DAY);
+        await w.asset.mint(w.admin, 10n ** 14n);
+        await expectMoved(w.admin, `workout release-lost --lot ${small}`, "priceAssets", -1);
         while ((await loan.facility.state()) !== 5n) await wait(30);
         await wait(2);
         const offered = await w.mark();

@@ -105,7 +105,11 @@ export async function openCheckedNetwork({
       chainId: () => chainId,
       deployment: () => deployment,
       epochs: () => Promise.resolve([]),
-      roles: () => Promise.resolve([{ ...role, members }]),
+      roles: () =>
+        Promise.resolve([
+          { ...role, members },
+          { ...role, roleId: "20", role: "ENFORCER", members },
+        ]),
       ...replaced,
     });
     const config = testConfig({ deploymentFile: join(folder, "deployment.json"), keeperUrl, ...settings });

@@ -76,7 +76,8 @@ export const ACCELERATING: AgentVerb<Acceleration> = {
       en: "The facility's cash covers all that its senior tranches are owed, so it cannot be accelerated. Wait for the next payment date.",
       ja: "案件の現金でシニアトランシェの全額を賄えるため、期限の利益を喪失させることはできません。次の分配日をお待ちください。",
     });
-    demand(!["Facility_NoBreach", "Facility_CureRuns", "Facility_NotCovenanted"].includes(code), "Workout_NoGround", {
+    const noGrounds = ["Facility_NoBreach", "Facility_CureRuns", "Facility_NotCovenanted", "Facility_CovenantHolds"];
+    demand(!noGrounds.includes(code), "Workout_NoGround", {
       en: "Neither a low debt service cover nor a breach of the LTV limit has outlasted its cure period. Wait until one has; the agent's deadlines then say so.",
       ja: "DSCRの不足もLTV上限の違反も、治癒期間を過ぎていません。過ぎるまでお待ちください。その時点で担保エージェントの期限一覧に表示されます。",
     });

@@ -1,4 +1,4 @@
-import { sum } from "../../protocol/bigints.ts";
+import { min, sum } from "../../protocol/bigints.ts";
 import { addMonths } from "../../protocol/calendar.ts";
 import { answerOrRefusal, type Contracts } from "../../protocol/contracts.ts";
 import { convertedAssets } from "../../protocol/currencies.ts";
@@ -18,9 +18,15 @@ export async function readBookAssets(contracts: Contracts, address: string, lotI
 
 /**
  * The base rent that a lot's listed lease will still invoice, which its buyer gets. The facility leaves out a renewal
- * that came after the draw, but no view tells that, so this can be more than the facility counts.
+ * that came after the draw, but no view tells that, so this can be more than the facility counts. Without
+ * `countsRenewal` it is never more.
  */
-export async function readListedRentAssets(contracts: Contracts, address: string, lotId: bigint): Promise<bigint> {
+export async function readListedRentAssets(
+  contracts: Contracts,
+  address: string,
+  lotId: bigint,
+  countsRenewal = true,
+): Promise<bigint> {
   const { leases } = contracts;
   const [listedId, leaseId] = await Promise.all([
     contracts.facility(address).listedLeaseOf(lotId),
@@ -28,7 +34,8 @@ export async function readListedRentAssets(contracts: Contracts, address: string
   ]);
   if (listedId === 0n || listedId !== leaseId) return 0n;
   const { terms, status } = await leases.lease(leaseId);
-  const length = Number(status.endCount - status.settledCount);
+  const endCount = countsRenewal ? status.endCount : min(status.endCount, terms.periodCount);
+  const length = Math.max(0, Number(endCount - status.settledCount));
   const indexes = Array.from({ length }, (_, place) => Number(status.settledCount) + place);
   const rents = await readInPages(indexes, async (index) => {
     const [{ fromAt, untilAt }, rentAssets] = await Promise.all([

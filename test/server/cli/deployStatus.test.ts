@@ -8,7 +8,9 @@ import { freePort } from "../../../server/base/freePort.ts";
 import type { CheckLine } from "../../../server/status/findings.ts";
 import { readNetwork } from "../../../server/status/network.ts";
 import { askOracle } from "../../../server/status/oracles.ts";
+import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
+import { ENFORCER_ROLE_ID } from "../../../server/protocol/roles.ts";
 import { openCheckedNetwork, type CheckedNetwork } from "../../worlds/checkedNetwork.ts";
 import { runHere } from "../../worlds/commands.ts";
 import { startDeployed } from "../../worlds/deployed.ts";
@@ -58,6 +60,23 @@ describe("rackbond deploy status", () => {
       new RegExp(`^todo {2}Roles {4}the deployer ${world.cast.admin.address} .*rackbond deploy handover`),
     );
     expect(code).to.equal(0);
+  });
+
+  it("fails for an agent whose delay is being lowered, and without an agent", async () => {
+    const { admin } = world.cast;
+    const { authority } = contractsAt(world.deployment.addresses, admin.connect(world.provider));
+    const snapshot: unknown = await world.provider.send("evm_snapshot", []);
+    try {
+      await send(authority.grantRole(ENFORCER_ROLE_ID, admin, 60));
+      expectLines(
+        (await check()).failed,
+        /^fail Roles \w+ can sell or free collateral after 60 seconds.*govern grant AGENT/,
+      );
+      await send(authority.revokeRole(ENFORCER_ROLE_ID, admin));
+      expectLines((await check()).failed, /^fail Roles No account holds both roles/);
+    } finally {
+      await world.provider.send("evm_revert", [snapshot]);
+    }
   });
 
   it("names a stopped oracle once, and not its peer port", async () => {

@@ -5,7 +5,8 @@ import { id, type Wallet } from "ethers";
 import { readBatchFile } from "../../../server/cli/govern/safeFile.ts";
 import { ROLES, type Office } from "../../../server/deploy/governance.ts";
 import { EVIDENCE_HAIRCUT_BPS, RECEIVABLES_HAIRCUT_BPS, SPREAD_BPS } from "../../../server/deploy/parameters.ts";
-import { contractsAt, send } from "../../../server/protocol/contracts.ts";
+import { contractsAt, INTERFACES, send } from "../../../server/protocol/contracts.ts";
+import { PERMITS, selectorOf } from "../../../server/protocol/permits.ts";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import { headAt } from "../../../world/blockTime.ts";
 import { presentCredential } from "../../../world/seed.ts";
@@ -44,12 +45,12 @@ describe("governing a deal in trouble", function () {
       await send(world.cast.offices[office].connect(world.provider).sendTransaction({ to, data }));
     return (JSON.parse(out) as { calls: [{ id: string; inWords: Record<string, string> }] }).calls[0];
   }
-  async function handOver(without?: Office): Promise<string> {
+  async function handOver(without?: Office, expectedCode = 0): Promise<string> {
     const offices = Object.entries(world.cast.offices).filter(([office]) => office !== without);
     const seats = Object.fromEntries(offices.map(([office, { address }]) => [office, address]));
     writeFileSync(join(world.folder, "seats.json"), JSON.stringify(seats));
     const { code, said } = await govern("handover --seats seats.json", world.cast.admin);
-    expect(code, said).to.equal(0);
+    expect(code, said).to.equal(expectedCode);
     return said;
   }
 
@@ -76,18 +77,68 @@ describe("governing a deal in trouble", function () {
     }
   });
 
-  it("hands over without an agent, and lets one that is appointed later grant a standstill", async () => {
-    const { admin, offices } = world.cast;
-    expect(await handOver("AGENT")).to.contain("names no AGENT");
-    expect((await as(admin).authority.hasRole(ROLES.AGENT.roleId, admin)).isMember).to.equal(false);
-    const line = `call facility1.standstill ${30 * DAY_SEC}`;
-    expect((await prepare("ADMIN", line)).said).to.contain("needs the role AGENT");
-    const grant = await bySafe("ADMIN", `grant AGENT ${offices.AGENT.address}`);
-    await passDays(5);
-    await bySafe("ADMIN", `execute ${grant.id}`);
-    await bySafe("AGENT", line);
+  it("hands over only with an agent, and moves its two roles together", async () => {
+    const { admin, offices, investors } = world.cast;
+    const readRoles = async (account: Wallet) => {
+      const held = await Promise.all(
+        [ROLES.AGENT, ROLES.ENFORCER].map(({ roleId }) => as(admin).authority.hasRole(roleId, account)),
+      );
+      return held.map(({ isMember, executionDelay }) => (isMember ? Number(executionDelay) : null));
+    };
+    const [seated, none] = [
+      [0, 7 * DAY_SEC],
+      [null, null],
+    ];
+    expect(await handOver("AGENT", 1)).to.contain("names no AGENT");
+    expect(await readRoles(admin)).to.deep.equal(seated);
+    expect(await handOver()).not.to.contain("ENFORCER");
+    expect([await readRoles(admin), await readRoles(offices.AGENT)]).to.deep.equal([none, seated]);
+    await bySafe("AGENT", `call facility1.standstill ${30 * DAY_SEC}`);
     const untilAt = await as(admin).facility(place().address).standstillUntilAt();
     expect(Number(untilAt)).to.equal((await headAt(world.provider)) + 30 * DAY_SEC);
+
+    const next = investors[0]!;
+    for (const [line, expected] of [
+      ["grant", seated],
+      ["revoke", none],
+    ] as const) {
+      const first = await bySafe("ADMIN", `${line} AGENT ${next.address}`);
+      await passDays(5);
+      await bySafe("ADMIN", `execute ${first.id}`);
+      expect(await readRoles(next)).to.deep.equal(expected);
+    }
+    await bySafe("AGENT", "renounce AGENT");
+    expect(await readRoles(offices.AGENT)).to.deep.equal(none);
+  });
+
+  it("fails the verification for a short delay, a missing agent, a function with another role, or a permit", async () => {
+    const { admin, investors } = world.cast;
+    const { authority, facilities } = as(admin);
+    const other = investors[0]!.address;
+    const variables = { RACKBOND_DEPLOYMENT: "deployment.json", RACKBOND_RPC_URL: world.rpcUrl };
+    const verify = async () => {
+      const { code, out, said } = await runHere(world.folder, variables, ["deploy", "verify", "--json"]);
+      const { faults } = JSON.parse(out) as { faults: string[] };
+      expect(code, said).to.equal(Math.min(faults.length, 1));
+      return faults;
+    };
+    expect(await verify()).to.deep.equal([]);
+    await send(authority.grantRole(ROLES.ENFORCER.roleId, admin, DAY_SEC));
+    await send(
+      authority.setTargetFunctionRole(
+        place().address,
+        [INTERFACES.facility.getFunction("offerLot").selector],
+        ROLES.AGENT.roleId,
+      ),
+    );
+    await send(authority.setTargetFunctionRole(facilities, [selectorOf(PERMITS.CLOSED)], PERMITS.CLOSED.roleId));
+    await send(authority.grantRole(PERMITS.CLOSED.roleId, other, 0));
+    expect((await verify()).join("\n")).to.match(
+      new RegExp(`^${admin.address} can sell.*\\n.* has offerLot\\n.*held by ${other},.*$`),
+    );
+    await send(authority.revokeRole(ROLES.ENFORCER.roleId, admin));
+    await send(authority.revokeRole(PERMITS.CLOSED.roleId, other));
+    expect((await verify()).join("\n")).to.match(/^No account holds both.*\n.* has offerLot$/);
   });
 
   it("names the guardian's pause before each kind of markdown, and before no other change", async () => {

@@ -162,6 +162,17 @@ describe("deploy, facility and govern on a deployment of 0.10.0", () => {
       expect(delays).to.have.length(1);
     });
 
+    it("to hand over and seat an agent, without the role that its contracts lack", async () => {
+      const { authority } = contracts();
+      await done(`govern grant AGENT ${STAFF.address}`);
+      await handOver(OFFICES.filter((office) => office !== "AGENT"));
+      expect(await authority.queryFilter(authority.filters.RoleGranted(ROLES.ENFORCER.roleId))).to.deep.equal([]);
+      expect(await done("govern offices"))
+        .to.contain("AGENT")
+        .and.not.contain("ENFORCER");
+      expect(await done("govern functions")).to.contain("facilities.createWithTerms");
+    });
+
     it("to change the oracles", async () => {
       await handOver(ALL_OFFICES);
       const signers = [`0x${"0".repeat(39)}1`, ...ORACLES.slice(1).map(({ address }) => address)];
