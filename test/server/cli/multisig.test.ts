@@ -240,6 +240,7 @@ describe("commands for accounts without a key", function () {
   it("saves a subscription as one batch, and neither twice nor over another file", async () => {
     await said(`sponsor approve ${application}`);
     facility = /^facility: (\w+)/m.exec(await said(`sponsor show ${application}`))![1]!;
+    await said(`staff give-roles --facility ${facility}`);
     const classTokens = await Promise.all([0, 1].map((index) => contracts.facility(facility).classToken(index)));
     senior = classTokens[0]!;
     write(

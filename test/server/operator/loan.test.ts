@@ -16,7 +16,6 @@ import { tryPlan } from "../../../server/actions/trial.ts";
 import { apiAt } from "../../../server/base/apiClient.ts";
 import { codeOf } from "../../../server/base/failure.ts";
 import { ROLES } from "../../../server/deploy/governance.ts";
-import { facilityCalls } from "../../../server/deploy/handover.ts";
 import { startKeeper } from "../../../server/keeper/keeper.ts";
 import type { Program } from "../../../server/local.ts";
 import { BID_SHARE } from "../../../server/model/risk/bids.ts";
@@ -453,21 +452,19 @@ describe("operator borrow", function () {
     it("asks for the security agent and its role on the facility, until both are there", async () => {
       const { admin, lender } = world.cast;
       const { authority } = as(admin);
-      const [noAgent, noRole] = ["govern grant AGENT", "the security agent cannot grant a standstill"];
+      const [noAgent, noRole] = ["govern grant AGENT", "staff give-roles"];
       await send(authority.revokeRole(ROLES.AGENT.roleId, admin.address));
       expect(await run(show))
         .to.contain(noAgent)
         .and.contain(noRole);
-      await send(authority.grantRole(ROLES.AGENT.roleId, lender.address, 0));
+      for (const { roleId, delaySec } of [ROLES.AGENT, ROLES.ENFORCER])
+        await send(authority.grantRole(roleId, lender.address, delaySec));
       expect(await run(show))
         .to.contain(noRole)
         .and.not.contain(noAgent);
       writeFileSync(join(world.folder, "deployment.json"), JSON.stringify(world.deployment));
       for (const [, line] of (await run(show)).matchAll(/Meanwhile \(admin\): rackbond (.*)/g))
         await run(line!, false, admin);
-      // This world has had no hand-over, which would make these calls.
-      const classTokens = await Promise.all([0, 1].map((index) => as(lender).facility(facility).classToken(index)));
-      await send(authority.multicall(facilityCalls(facility, classTokens)));
       expect(await run(show)).to.contain("[done] Lots, ratings and roles");
       await as(lender).facility(facility).standstill.staticCall(DAY_SEC);
     });
