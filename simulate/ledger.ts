@@ -271,7 +271,7 @@ function wordsOf(event: LogDescription, { deal, lotIds }: Stage, classes: string
       return `early amortisation is declared: ${trigger()}${subject()}`;
     case "DefaultDeclared":
       if (Number(args["classIndex"]) === classes.length - 1) return "the residual class has the idle lots auctioned";
-      if (trigger() === "Dscr" || trigger() === "Ltv") return `the security agent accelerates the loan: ${trigger()}`;
+      if (trigger() === "DSCR" || trigger() === "LTV") return `the security agent accelerates the loan: ${trigger()}`;
       return `default is declared: ${trigger()} of ${classes[Number(args["classIndex"])] ?? ""}`;
     case "AuctionStarted":
       return `${lot()} is offered for sale, starting at ${amount("startAssets")} and falling to ${amount("floorAssets")}`;
