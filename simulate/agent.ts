@@ -141,9 +141,8 @@ export function playAgent(stage: Stage, scenario: Scenario, start: Start, { tena
     /** Asks whether a loan could be accelerated after the payment date of `dateAt`, while its appraisal is fresh. */
     async noteGround(dateAt: number): Promise<void> {
       if (deal.ownership !== "loan" || FACILITY_STATES[Number(await facility.state())] !== "EarlyAmortisation") return;
-      const ethCall = (params: unknown[]) => parties.agent.provider.send("eth_call", params);
       const call = { proposer: parties.agent.address, to: stage.facility, data: accelerating };
-      const verdict = await tryAgentCall({ contracts, ethCall }, call);
+      const verdict = await tryAgentCall({ contracts, ethCall: chain.ethCall }, call);
       if (verdict.kind === "Unknown") throw new Error("the chain did not say whether the loan could be accelerated");
       groundAt = verdict.kind === "Passes" ? (groundAt ?? dateAt) : undefined;
     },

@@ -27,6 +27,7 @@ export interface Chain {
   sendRaw(from: string, to: string, calldata: BytesLike): Promise<void>;
   /** A contract's events from a block on, including that block. */
   logsSince(address: string, fromBlock: number): Promise<Log[]>;
+  ethCall: (params: unknown[]) => Promise<unknown>;
   blockNumber(): Promise<number>;
   sentCount(): number;
   close(): Promise<void>;
@@ -106,6 +107,7 @@ export async function openChain(startAt: number): Promise<Chain> {
       if (receipt.status !== "0x1") throw new Error(`the chain refused reports at ${nowAt}`);
     },
     logsSince: (address, fromBlock) => ethers.provider.getLogs({ address, fromBlock }),
+    ethCall: (params) => provider.request({ method: "eth_call", params }),
     blockNumber: () => ethers.provider.getBlockNumber(),
     sentCount: () => sent,
     close: () => connection.close(),
