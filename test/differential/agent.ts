@@ -19,7 +19,7 @@ export function rateCause({ agent, nowAt }: FacilityPlayer, { facility }: Both):
   if (agent === "absent" || !model.isRunning(facility) || facility.lots.size === 0) return 0;
   if (triggers.findGroundToAccelerate(facility, nowAt, 0n) !== undefined) return 0.7;
   if (facility.state === "Enforcement" || facility.breaches.coverage.size > 0) return 0.3;
-  return model.isPurchase(facility) ? 0.15 : 0.04;
+  return model.isPurchase(facility) ? 0.25 : 0.04;
 }
 
 /** The agent schedules a call and makes it a week later. A dishonest one does not wait, and may be stopped. */

@@ -65,7 +65,13 @@ export function randomDeal(random: Random, firstPaymentAt: bigint): FacilityTerm
 /** Gives each purchase and two loans in three a table of call prices: of one entry, a few, or one for each date. */
 export function withCallPrices(random: Random, deal: FacilityTerms): FacilityTerms {
   const length = random.pick([...(deal.ownership === "loan" ? [0, 0, 0] : []), 1, 2, 3, 12, 24, 80]);
-  const scheduledWad = Array.from({ length }, () => random.part(random.pick([1n, 1n, 3n]) * WAD - 1n));
+  // The prices are anywhere, or just above what was drawn, or so high that they mostly bind.
+  const [leastWad, spanWad] = random.pick([
+    [0n, 3n * WAD],
+    [WAD, WAD / 2n],
+    [2n * WAD, WAD],
+  ] as const);
+  const scheduledWad = Array.from({ length }, () => leastWad + random.part(spanWad - 1n));
   return { ...deal, classes: deal.classes.with(-1, { ...deal.classes.at(-1)!, scheduledWad }) };
 }
 

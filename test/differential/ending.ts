@@ -246,7 +246,7 @@ export async function refinance(player: FacilityPlayer, old: Both): Promise<Both
   );
   // After a move of the exchange rate, the lots can carry more than was raised.
   const limit = min(sum(limits), next.facility.escrowAssets - next.facility.terms.initialReserveAssets);
-  const price = appraiseRedemption(player, old, limit);
+  const price = appraiseRedemption(player, old, random.pick([0n, limit]));
   if (price === 0n || price > limit) return next;
   const total = price + random.part(limit - price);
   let left = total;

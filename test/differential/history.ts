@@ -115,12 +115,23 @@ export async function playHistory(player: FacilityPlayer, monthCount: number): P
 async function playEpisodes(player: FacilityPlayer, both: Both): Promise<void> {
   const { random } = player;
   const { facility } = both;
-  if (facility.state === "CashTrap" && random.chance(0.1)) await showing.breachForGood(player, both);
+  if (facility.state === "CashTrap" && random.chance(0.08)) await showing.breachForGood(player, both);
   if (random.chance(rateCause(player, both))) await callAsAgent(player, both);
-  if (model.isBeforeEnforcement(facility) && random.chance(player.agent === "absent" ? 0.5 : 0.2))
+  if (model.isBeforeEnforcement(facility) && random.chance(player.agent === "absent" ? 0.4 : 0.15))
     await showing.defaultForGood(player, both);
+  if (model.isBeforeEnforcement(facility) && random.chance(facility.repaidAt > 0n ? 0.4 : 0.1)) {
+    showing.declareMaturityDefault(player, both);
+    await player.step();
+  }
   const isEnforced = facility.state === "Enforcement";
-  if (ending.isRedeemable(both, player.nowAt) && random.chance(isEnforced ? 0.2 : 0.02)) {
+  if (isEnforced && random.chance(0.3)) {
+    ending.putUp(player, both, "1");
+    random.pick([ending.cover, workout.giveTime, () => ending.buy(player, both, "1")])(player, both);
+    await player.step();
+  }
+  if (ending.isRedeemable(both, player.nowAt) && facility.lots.size < facility.drawnAssets.size)
+    await ending.quoteCall(player, both);
+  if (ending.isRedeemable(both, player.nowAt) && random.chance(isEnforced ? 0.3 : 0.02)) {
     workout.payOff(player, both);
     await player.step();
   }

@@ -1,7 +1,8 @@
 import type { Surroundings } from "../../server/model/collateral.ts";
 import * as model from "../../server/model/facility.ts";
+import { standstill } from "../../server/model/standstill.ts";
 import * as triggers from "../../server/model/triggers.ts";
-import { LOTS, ANYONE, type Both, type FacilityPlayer } from "./facilityPlayer.ts";
+import { AGENT, LOTS, ANYONE, type Both, type FacilityPlayer } from "./facilityPlayer.ts";
 import { max } from "./player.ts";
 import { COUNTRY_CODE } from "./settings.ts";
 import { placeOf } from "./watched.ts";
@@ -43,6 +44,8 @@ export async function defaultForGood(player: FacilityPlayer, both: Both): Promis
   const { missedAt } = facility.classes[classIndex]!;
   if (missedAt === 0n) return;
   player.nowAt = max(player.nowAt, missedAt + facility.terms.covenants.interestCureSec - 1n);
+  if (player.random.chance(0.2))
+    player.attempt(both, "standstill", [DAY], standstill(facility, player.nowAt, DAY), AGENT);
   for (let second = 0; second < 3 && facility.state !== "Enforcement"; ++second) {
     declareInterestDefault(player, both, classIndex);
     await player.step();
@@ -153,13 +156,16 @@ export function declare(player: FacilityPlayer, both: Both): void {
     player.attempt(both, "declareAmortisation", [placeOf(trigger), subjectId], isDone);
   } else if (kind < 0.55) {
     declareInterestDefault(player, both, classIndex);
-  } else {
-    const isDone = triggers.declareMaturityDefault(facility, nowAt, classIndex, stall(player, both));
-    player.attempt(both, "declareMaturityDefault", [classIndex], isDone);
-    const { terms } = facility.classes[classIndex]!;
-    if (isDone && terms.kind === "Residual") player.count("default on idle lots");
-    else if (isDone && facility.nextIndex < terms.termMonthCount) player.count("default on instalments");
-  }
+  } else declareMaturityDefault(player, both, classIndex);
+}
+
+export function declareMaturityDefault(player: FacilityPlayer, both: Both, classIndex = mostSenior(both)): void {
+  const { facility } = both;
+  const isDone = triggers.declareMaturityDefault(facility, player.nowAt, classIndex, stall(player, both));
+  player.attempt(both, "declareMaturityDefault", [classIndex], isDone);
+  const { terms } = facility.classes[classIndex]!;
+  if (isDone && terms.kind === "Residual") player.count("default on idle lots");
+  else if (isDone && facility.nextIndex < terms.termMonthCount) player.count("default on instalments");
 }
 
 function declareInterestDefault(player: FacilityPlayer, both: Both, classIndex: number): void {

@@ -1,4 +1,5 @@
 import { MaxUint256, type Interface } from "ethers";
+import { max, min } from "../../../server/protocol/bigints.ts";
 import { DAY } from "../../contracts/capitalStage.ts";
 import { EARLY_AMORTISATION, ENFORCEMENT, LTV, PERFORMING } from "../../contracts/facilityWorld.ts";
 import { placeOf } from "../chain/contracts.ts";
@@ -89,7 +90,7 @@ export class Agent {
     const verb = this.mandate.auctions.isPurchase ? "offerLot" : "accelerate";
     const call = this.encode(
       verb,
-      verb === "offerLot" ? [lotId, (await this.mandate.auctions.readTopAssets(lotId)) / 2n] : [],
+      verb === "offerLot" ? [lotId, await this.mandate.auctions.readTopAssets(lotId)] : [],
     );
     for (let week = 0; week < weekCount; ++week) {
       const notice = await this.office.schedule(call, this.core.clock.now() + NOTICE_SEC + week * EXPIRY_SEC);
@@ -126,9 +127,9 @@ export class Agent {
     const { worthAssets, rentAssets } = await auctions.readWorth(lotId);
     // A lot that earns its listed rent can wait for the lease's end.
     if (isHonest && rentAssets > 0n) return;
-    const priceAssets = auction?.priceAssets ?? (await auctions.readTopAssets(lotId));
-    const leastAssets = worthAssets < priceAssets / 2n ? worthAssets : priceAssets / 2n;
-    const lowerAssets = (worthAssets * 9n) / 10n > leastAssets ? (worthAssets * 9n) / 10n : leastAssets;
+    const priceAssets = auction?.priceAssets ?? max(worthAssets, await auctions.readTopAssets(lotId));
+    const leastAssets = min(worthAssets, priceAssets / 2n);
+    const lowerAssets = max((worthAssets * 9n) / 10n, leastAssets);
     // The dishonest agent first tries a floor that is too low.
     const floors = isHonest ? [feat === "lowers a floor" ? lowerAssets : worthAssets] : [leastAssets / 2n, leastAssets];
     const calls = floors.map((floorAssets) => [lotId, floorAssets]);
