@@ -20,7 +20,7 @@ describe("npm run rehearse -- --life", function () {
     return outcome;
   }
 
-  it("takes five Safes through every event to the close, and pays each what the model says", async () => {
+  it("takes its Safes through every event to the close, and pays each what the model says", async () => {
     const { code, out, said } = await rehearse("short");
     expect(code, out + said).to.equal(0);
     for (const line of [
@@ -33,7 +33,7 @@ describe("npm run rehearse -- --life", function () {
       /staff +\w+ CurveExpiring: runs staff curve/,
       /investor +\w+ CredentialExpiring: runs credential present/,
       /lessee +warning InvoiceDue: runs lessee pay/,
-      /staff +warning LeaseDefault: runs workout standstill/,
+      /agent +warning LeaseDefault: runs workout standstill/,
       /lessee +critical InvoiceDue: runs lessee pay/,
       /staff +propose to open lending/,
       /lender +supplies/,
@@ -48,9 +48,13 @@ describe("npm run rehearse -- --life", function () {
       expect(out).to.match(line);
   });
 
-  it("warns the borrower and the guardian of a failing lessee, before the keeper liquidates", async () => {
+  it("warns of a failing lessee before the keeper liquidates, and goes on through the agent's offers to the lot's sale", async () => {
     const { code, out, said } = await rehearse("default");
     expect(code, out + said).to.equal(0);
+    const executed = (call: string) => [
+      ...["investor", "staff"].map((reader) => new RegExp(`${reader} +warning CallScheduled: .*${call}`)),
+      /agent +warning ProposalReady: runs staff execute/,
+    ];
     const course = [
       /investor +warning LoanAtRisk: A proposal/,
       /investor +critical LoanAtRisk: .* is overdue/,
@@ -60,6 +64,15 @@ describe("npm run rehearse -- --life", function () {
       /keeper +repays/,
       /investor +notice LoanLiquidated/,
       /lender +withdraws/,
+      /agent +warning Acceleration: runs workout accelerate/,
+      ...executed("Accelerate the loan"),
+      /keeper +Enforcement/,
+      /agent +warning AuctionEnding: runs workout offer/,
+      ...executed("Hold the price"),
+      /agent +warning AuctionEnding: runs workout offer/,
+      ...executed("no lower than 5,000,000"),
+      /buyer +buys the lot for \$5,/,
+      /keeper +pays the price out/,
       /every account agrees with the model/,
     ];
     expect(out).to.match(new RegExp(course.map(({ source }) => source).join("[^]*")));

@@ -58,14 +58,16 @@ export async function readBooks(stage: Stage): Promise<Books> {
   };
 }
 
-async function happeningsOf({ provider, deployment }: Stage, facility: string): Promise<Happening[]> {
+async function happeningsOf({ provider, deployment, addressOf }: Stage, facility: string): Promise<Happening[]> {
   const happenings: Happening[] = [];
   const { leases, markets } = deployment().addresses;
   const sources = { [facility]: INTERFACES.facility, [leases]: INTERFACES.leases, [markets]: INTERFACES.markets };
   for (const log of await provider.getLogs({ address: Object.keys(sources), fromBlock: 0 })) {
     const event = sources[log.address]!.parseLog(log);
     if (event === null) continue;
-    happenings.push({ name: event.name, at: BigInt((await log.getBlock()).timestamp), args: event.args.toObject() });
+    const { name, args } = event;
+    const isKeepers = name === "AuctionStarted" && (await log.getTransaction()).from === addressOf("keeper");
+    happenings.push({ name, at: BigInt((await log.getBlock()).timestamp), args: args.toObject(), isKeepers });
   }
   return happenings;
 }

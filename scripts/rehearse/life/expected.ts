@@ -14,6 +14,7 @@ import { TRIGGERS } from "../../../server/protocol/deal.ts";
 import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { BPS, DAY_SEC } from "../../../server/protocol/units.ts";
 import { openLoan } from "./expectedLoan.ts";
+import { openSale } from "./expectedSale.ts";
 import type { Happening } from "./happening.ts";
 import { HOLDERS } from "./opening.ts";
 import { DEAL, START_AT, type Plot } from "./plot.ts";
@@ -35,13 +36,15 @@ export interface Expected {
 }
 
 export function expectedOf(happenings: readonly Happening[], { failMonth }: Plot): Expected {
-  const facility = facilities.openFacility(facilityTermsOf(DEAL, ["staff", "SPV"]));
+  const facility = facilities.openFacility(facilityTermsOf(DEAL, ["agent", "SPV"]));
   const lease = leases.openLease(leaseTerms(), "facility");
   const netAssets = {
     investor: 0n,
     lessee: -lease.depositAssets,
     SPV: 0n,
     staff: 0n,
+    agent: 0n,
+    buyer: 0n,
     lender: 0n,
     keeper: 0n,
     market: 0n,
@@ -65,6 +68,7 @@ export function expectedOf(happenings: readonly Happening[], { failMonth }: Plot
   const loan = openLoan(facility.classes[0]!.shares, netAssets);
   const moves: Record<string, (happening: Happening) => unknown> = {
     ...loan.moves,
+    ...openSale(facility, netAssets),
     FundingStarted({ at }) {
       for (const [index, holder] of HOLDERS.entries()) {
         const { targetAssets } = facility.terms.classes[index]!;
@@ -111,7 +115,7 @@ export function expectedOf(happenings: readonly Happening[], { failMonth }: Plot
   netAssets.SPV -= bondAssets;
   netAssets.lessee += leases.refund(lease, endAt) ?? 0n;
   netAssets.SPV += facilities.withdraw(facility, "SPV") + (lease.rentAssets.get("SPV") ?? 0n);
-  netAssets.staff += facilities.withdraw(facility, "staff");
+  netAssets.agent += facilities.withdraw(facility, "agent");
   let facilityAssets = facilities.cashAssets(facility) - loan.claimedAssets();
   for (const [index, holder] of HOLDERS.entries()) {
     const { shares, unclaimedAssets } = facility.classes[index]!;

@@ -13,7 +13,7 @@ import { argv, type Stage } from "./stage.ts";
 
 // Each party with duties runs `rackbond notify` for its own account, and gets the notices by webhook.
 
-const READERS = ["investor", "lessee", "SPV", "staff", "auditor"] as const;
+const READERS = ["investor", "lessee", "SPV", "staff", "agent", "auditor"] as const;
 /** Every recipient gets `Unwatched`, whatever its settings say. */
 export const MUTABLE_SUBJECTS = SUBJECTS.filter((subject) => subject !== "Unwatched");
 
@@ -49,7 +49,7 @@ export async function openInbox(stage: Stage, closing: Closing): Promise<() => P
     const facilities = reader === "investor" ? [stage.facility()] : [];
     const account = stage.addressOf(reader);
     // Only the holders and their provider have to do with credentials.
-    const sessionFile = reader === "lessee" || reader === "auditor" ? undefined : `session-${account}.json`;
+    const sessionFile = ["lessee", "agent", "auditor"].includes(reader) ? undefined : `session-${account}.json`;
     const settings = { api, rpc, facilities, account, sessionFile, recipients: [recipient] };
     write(`notify-${reader}.json`, JSON.stringify(settings));
   }

@@ -5,7 +5,7 @@ import { healthOf } from "../../../server/model/market.ts";
 import { BPS } from "../../../server/protocol/units.ts";
 import { dollarText } from "./books.ts";
 import { admit } from "./opening.ts";
-import { DEAL, LENDING } from "./plot.ts";
+import { DEAL, LENDING, SLUMP_BPS } from "./plot.ts";
 import { argv, type Stage } from "./stage.ts";
 
 // The investor's loan against a part of its shares. Proposals are executed, and income is applied, on notices.
@@ -54,12 +54,14 @@ export const LENDING_INCIDENTS = {
     await admit(stage, "keeper");
     await stage.act("deployer", argv`invest mint --amount ${LENDING.supplied} --to ${stage.addressOf("keeper")}`);
     await stage.tell("keeper", "gets a credential and cash, so that it can bid");
+    await admit(stage, "buyer");
+    await stage.tell("buyer", "gets a credential, so that it can bid for the lot");
   },
 
   /** The stress by which a market is judged before it is created. */
   async slump({ act, tell }: Stage) {
-    const { model, residualBps } = DEAL.lots[0]!;
-    const values = residualBps.map((bps) => (Math.round(bps * 0.53) / 100).toFixed(2)).join(" ");
+    const { model } = DEAL.lots[0]!;
+    const values = SLUMP_BPS.map((bps) => (bps / 100).toFixed(2)).join(" ");
     await act("staff", argv`staff curve --model ${model} --values ${values}`);
     await tell("staff", "propose a value curve that is 47 % lower, because GPU prices have fallen");
   },

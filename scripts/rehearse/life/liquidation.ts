@@ -62,12 +62,10 @@ export function watchLoan(stage: Stage) {
       if (!isSold) throw new Error("the loan was not liquidated");
       for (const news of ["flag", "liquidation"])
         if (!heardAt.has(news)) throw new Error(`the borrower did not hear of the ${news}`);
-      const { collateralToken, oracle } = marketOf(stage).params;
-      const price = await contracts.classPrice(oracle).price();
+      const { collateralToken } = marketOf(stage).params;
       for (const holder of ["investor", "keeper"] as const) {
         const shares = await contracts.classToken(collateralToken).balanceOf(stage.addressOf(holder));
-        const worth = dollarText((shares * price) / PRICE_SCALE);
-        await tell(holder, `still holds ${dollarText(shares)} shares, worth $${worth} after haircuts`);
+        await tell(holder, `still holds ${dollarText(shares)} shares`);
       }
     },
   };

@@ -5,7 +5,7 @@ import { changeFirstBoard, changeFirstKey, FLEET_FILE } from "./fleet.ts";
 import type { Letter } from "./inbox.ts";
 import { LENDING_INCIDENTS } from "./lending.ts";
 import { validityOf } from "./opening.ts";
-import { DEAL, type Incident, type Plot } from "./plot.ts";
+import { DEAL, FLOOR, type Incident, type Plot } from "./plot.ts";
 import { argv, type Stage } from "./stage.ts";
 
 // What people do after the draw. They keep no calendar: they answer notices and incidents.
@@ -27,8 +27,9 @@ export async function answer(stage: Stage, { to, notice }: Letter): Promise<bool
   const { command, blanks = [], subject, severity } = notice;
   if (command === undefined || !(await isWilling(stage, notice))) return false;
   const args = command.map((word) => (blanks.includes(word) ? (BLANKS[word] ?? word) : word));
+  if (subject === "AuctionEnding" && (await countAuctions(stage)) > 1) args.push("--floor", FLOOR);
   const verb = args.slice(0, 2).join(" ");
-  if (verb === "sponsor status") {
+  if (verb === "sponsor status" || verb === "govern show") {
     await stage.run(args);
     return false;
   }
@@ -59,7 +60,15 @@ async function isWilling(stage: Stage, notice: Letter["notice"]): Promise<boolea
   if (kind === "LeaseDefault") return (await stage.contracts.facility(stage.facility()).standstillUntilAt()) === 0n;
   // The guardian asks the operator about a lot that has only just gone dark, and none of these lots burns.
   if (notice.id.includes("/dark/") && notice.severity === "warning") return false;
+  // The agent holds the first auction's price, lowers the second's floor, and lets the third one find its buyer.
+  if (kind === "AuctionEnding") return (await countAuctions(stage)) < 3;
+  if (kind === "CallScheduled" || kind === "Acceleration") return true;
   return isChoice !== true || kind === "BondUnlocked" || kind === "PauseBorrowing";
+}
+
+async function countAuctions({ contracts, facility: address }: Stage): Promise<number> {
+  const facility = contracts.facility(address());
+  return (await facility.queryFilter(facility.filters.AuctionStarted(), 0)).length;
 }
 
 function canPay(plot: Plot, { target, severity, actByAt, dueAt }: Letter["notice"]): boolean {

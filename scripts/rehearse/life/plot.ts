@@ -16,6 +16,14 @@ const dayAt = (month: number, day: number) => later(START_AT, month - 1) + (day 
 /** What the lender supplies, and how many of its shares the investor posts. */
 export const LENDING = { supplied: "1000000", posted: "2000000" } as const;
 
+export const COMMISSIONED_ON = "2027-01-01";
+/** The lot's curve after GPU prices have fallen by 47 %. */
+export const SLUMP_BPS = DEAL.lots[0]!.residualBps.map((bps) => Math.round(bps * 0.53));
+/** The most that the only buyer pays for the lot. That is below its book value, and below the debt. */
+export const BID = "6000000";
+/** The floor that the agent sets once a held price has found no buyer. */
+export const FLOOR = "5000000";
+
 type LendingIncident = "openLending" | "resumeLending" | "loan" | "bidder" | "slump" | "leave";
 export type Incident = "brokenBoard" | "stolenKey" | "newOperator" | "payoff" | LendingIncident;
 
@@ -74,7 +82,7 @@ export const PLOTS = {
     ],
     endAt: dayAt(5, 15),
   },
-  /** GPU prices fall and the lessee fails. The story ends with the investor's loan, before the facility's enforcement. */
+  /** GPU prices fall and the lessee fails. The investor's loan is liquidated, and the story ends when the lot's price is paid out. */
   default: {
     failMonth: 2,
     loanBps: 4_500,
@@ -85,6 +93,6 @@ export const PLOTS = {
       { at: dayAt(2, 10), what: "slump" },
       { at: dayAt(4, 10), what: "leave" },
     ],
-    endAt: dayAt(4, 13),
+    endAt: dayAt(14, 1),
   },
 } as const satisfies Record<string, Plot>;

@@ -3,6 +3,7 @@ import { groupedOf } from "../../../server/model/dealFigures.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import { bookLines, checkBooks, readBooks, type Books } from "./books.ts";
 import { monthEndAt } from "./clock.ts";
+import { watchEnforcement } from "./enforcement.ts";
 import { watchFailure, watchHealth } from "./health.ts";
 import { openInbox } from "./inbox.ts";
 import { watchLoan } from "./liquidation.ts";
@@ -15,7 +16,7 @@ import { argv, setStage, type LifeOptions, type Stage } from "./stage.ts";
 /** How long after its end a month can be invoiced. */
 const INVOICE_SEC = DAY_SEC + HOUR_SEC;
 /** The days until the next round. Daily rounds would take more than an hour. */
-const PAUSE_DAYS = { afterNews: 2, whileRentIsOpen: 4, quiet: 14 };
+const PAUSE_DAYS = { afterNews: 2, whileLotIsForSale: 2, whileRentIsOpen: 4, quiet: 14 };
 
 /** Plays the story, and prints its timeline and its accounts. Throws if anything fails, or differs from the model. */
 export async function rehearseLife(options: LifeOptions): Promise<Books> {
@@ -43,27 +44,33 @@ async function live(stage: Stage, closing: Closing): Promise<void> {
   const readNotices = await openInbox(stage, closing);
   const checkHealth = plot.failMonth === undefined ? watchHealth(stage) : watchFailure(stage);
   const loan = watchLoan(stage);
+  const enforcement = watchEnforcement(stage);
   const incidents = [...plot.incidents];
   while ((await nowAt()) < plot.endAt) {
     const roundAt = await nowAt();
     await stage.run(argv`keeper --once`, "keeper");
     await checkHealth();
     const isSelling = await loan.review();
+    const isForSale = await enforcement.review();
     let hasNews = false;
     for (const letter of await readNotices()) {
       await loan.hear(letter);
+      await enforcement.hear(letter);
       if ((await answer(stage, letter)) && letter.notice.subject !== "ClaimReady") hasNews = true;
     }
     if (incidents[0] !== undefined && incidents[0].at <= roundAt) {
       await INCIDENTS[incidents.shift()!.what](stage);
       hasNews = true;
     }
-    const isRentOpen = (await contracts.leases.lease(1)).status.owedAssets > 0n;
-    const pauseSec = isSelling
-      ? HOUR_SEC
-      : DAY_SEC * PAUSE_DAYS[hasNews ? "afterNews" : isRentOpen ? "whileRentIsOpen" : "quiet"];
+    if (await enforcement.isPaidOut()) break;
+    const { owedAssets, isInDefault } = (await contracts.leases.lease(1)).status;
+    const isRentOpen = owedAssets > 0n && !isInDefault;
+    const mood = hasNews ? "afterNews" : isForSale ? "whileLotIsForSale" : isRentOpen ? "whileRentIsOpen" : "quiet";
+    const pauseSec = isSelling ? HOUR_SEC : DAY_SEC * PAUSE_DAYS[mood];
     const invoiceAt = monthEndAt(roundAt - INVOICE_SEC) + INVOICE_SEC;
-    await stage.passUntil(Math.min((await nowAt()) + pauseSec, invoiceAt, incidents[0]?.at ?? plot.endAt));
+    const eventAt = Math.min(invoiceAt, await enforcement.findDueAt(), incidents[0]?.at ?? plot.endAt);
+    await stage.passUntil(Math.min((await nowAt()) + pauseSec, eventAt));
   }
   await loan.checkEnd();
+  await enforcement.checkEnd();
 }
