@@ -44,7 +44,7 @@ export interface SeedOptions {
   isReserveFunded?: boolean;
   isListed?: boolean | undefined;
   isPurchase?: boolean | undefined;
-  hasLettingRules?: boolean;
+  isFitToIssue?: boolean | undefined;
   operatingCosts?: "added" | "included" | undefined;
   covenants?: Partial<Record<"covenantCureSec" | "minCoverageBps", number>> | undefined;
 }
@@ -96,7 +96,8 @@ const EVIDENCE_CLASS = 3; // attested, with an independent power meter
  * transactions. The first lot is always let under take-or-pay.
  */
 export async function seed(options: SeedOptions, form = chooseForm(options)): Promise<Seeded> {
-  const { provider, addresses, cast, fleet, genesisAt, startAt, isPurchase = false, isListed = isPurchase } = options;
+  const { provider, addresses, cast, fleet, genesisAt, startAt, isPurchase = false, isFitToIssue = false } = options;
+  const { isListed = isPurchase } = options;
   const as = (wallet: Wallet) => contractsAt(addresses, wallet.connect(provider));
   const identities = await registerFleet(options, as(cast.operator), as(cast.admin), as(cast.auditor));
   for (const { address } of cast.lessees) await send(as(cast.admin).valuation.rate(address, ratingOf(genesisAt)));
@@ -111,10 +112,9 @@ export async function seed(options: SeedOptions, form = chooseForm(options)): Pr
   const firmCount = form.isHourly ? 1 : fleet.length;
   const operatingFee = operatingFeeOf(options, fleet, firmCount);
   const settingsFor = (seniorAssets: bigint) => makeSettings(options, { seniorAssets, costAssets, operatingFee });
-  const seniorAssets =
-    isListed && !isPurchase
-      ? sizeLoan(describeSecurity(options, costAssets), settingsFor)
-      : (costAssets * DEAL.seniorShareBps) / BPS;
+  const seniorAssets = isFitToIssue
+    ? sizeLoan(describeSecurity(options, costAssets), settingsFor)
+    : (costAssets * DEAL.seniorShareBps) / BPS;
   const settings = settingsFor(seniorAssets);
   const lots = fleet.map((lot, index) => ({ ...lot, lotId: BigInt(index + 1) }));
   const letLot = (index: number, payee: string) =>
@@ -124,13 +124,14 @@ export async function seed(options: SeedOptions, form = chooseForm(options)): Pr
       startAt,
       isMetered: index >= firmCount,
       hasCredits: form.isHourly,
+      isBinding: isFitToIssue && index < firmCount,
     });
   // A lease must be open to be listed. It pays the operator until the facility draws on its lot.
   const listedLeaseIds: bigint[] = [];
   if (isListed)
     for (let index = 0; index < firmCount; index++) listedLeaseIds.push(await letLot(index, cast.operator.address));
   const listings = isListed ? lots.map(({ lotId }, index) => ({ lotId, leaseId: listedLeaseIds[index] ?? 0n })) : [];
-  const letting = isPurchase || options.hasLettingRules === true ? lettingRulesOf(USUAL_LETTING) : undefined;
+  const letting = isPurchase || isFitToIssue ? lettingRulesOf(USUAL_LETTING) : undefined;
   const terms = listedTerms(addresses.bonds, listings, [], letting);
   const { facility, classTokens } = await openFacility(as(cast.admin), form.create(as(cast.admin), settings, terms));
   const halfAssets = seniorAssets / 2n;
@@ -347,7 +348,10 @@ export async function fund(
   await send(coin.approve(spender, assets));
 }
 
-/** Opens a lease and returns its id. The lessee pays a month's rent as deposit, and under take-or-pay one in advance. */
+/**
+ * Opens a lease and returns its id. The lessee pays a month's rent as deposit, and under take-or-pay one in advance. It
+ * cannot leave a binding lease early.
+ */
 export async function openLease(
   options: SeedOptions,
   lot: Pick<FleetLot, "model" | "gpuCount"> & { readonly lotId: bigint },
@@ -357,7 +361,8 @@ export async function openLease(
     startAt,
     isMetered,
     hasCredits = true,
-  }: { lessee: Wallet; payee: string; startAt: number; isMetered: boolean; hasCredits?: boolean },
+    isBinding = false,
+  }: { lessee: Wallet; payee: string; startAt: number; isMetered: boolean; hasCredits?: boolean; isBinding?: boolean },
 ): Promise<bigint> {
   const { cast, addresses, provider } = options;
   const hourlyAssets = hourlyRentOf(options, lot);
@@ -374,7 +379,12 @@ export async function openLease(
     baseRentAssets: isMetered ? 0n : rentAssets,
     gpuHourRateAssets: isMetered ? hourlyAssets : 0n,
     payment: { ...DEAL.payment, depositAssets: rentAssets, prepaidMonthCount: isMetered ? 0n : 1n },
-    exit: { ...NO_CLAUSES.exit, ...DEAL.exit, terminationFeeAssets: rentAssets },
+    exit: {
+      ...NO_CLAUSES.exit,
+      ...DEAL.exit,
+      terminationFeeAssets: rentAssets,
+      ...(isBinding && { minPeriodCount: DEAL.termMonths }),
+    },
     lesseeBucket: DEAL.lesseeBucket,
     countries: [COUNTRY],
     sla: hasCredits ? DEAL.sla.map((step) => ({ ...step })) : [],

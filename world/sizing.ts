@@ -19,7 +19,7 @@ export interface Security {
   readonly costAssets: bigint;
   readonly commissionedAt: number;
   readonly drawnAt: number;
-  /** The listed lease's start, and its monthly rent before credits. */
+  /** The start of the listed lease, which binds for its whole term, and its monthly rent before credits. */
   readonly startAt: number;
   readonly rentAssets: bigint;
 }

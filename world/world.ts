@@ -42,8 +42,8 @@ export interface WorldOptions {
   isListed?: boolean | undefined;
   /** Whether the facility buys its lots, which it then lists, each with a take-or-pay lease. Otherwise it lends on them. */
   isPurchase?: boolean | undefined;
-  /** Whether a loan has the usual rules for later leases, as a purchase always has. */
-  hasLettingRules?: boolean;
+  /** Whether a listed loan is one that the issuer's tools accept: its listed lease binds, and its size leaves no gap. */
+  isFitToIssue?: boolean | undefined;
   /** Gives the operator a fee for its costs. They are added to the models' rates, or these include them. */
   operatingCosts?: "added" | "included" | undefined;
   /** Covenants of the facility that differ from the deal's. */

@@ -43,6 +43,7 @@ export async function startWorld(
     startEpoch?: bigint;
     isListed?: boolean;
     isPurchase?: boolean;
+    isFitToIssue?: boolean;
     release?: Release;
     covenants?: object;
     callableAt?: number;
@@ -73,6 +74,7 @@ export async function startWorld(
     startEpoch: given.startEpoch,
     isListed: given.isListed,
     isPurchase: given.isPurchase,
+    isFitToIssue: given.isFitToIssue,
     release: given.release,
     covenants: given.covenants,
     callableAt: given.callableAt,

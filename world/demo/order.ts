@@ -21,7 +21,7 @@ export function orderOf(model: GpuModel, budgetAssets: bigint) {
   return { hostCount, gpuCount: Number(hostCount) * HOST_GPU_COUNT, costAssets: hostCount * hostAssets };
 }
 
-/** Registers the order's lot, posts its bond and opens its take-or-pay lease, which has no credits. */
+/** Registers the order's lot, posts its bond and opens its take-or-pay lease, which binds for its whole term and has no credits. */
 export async function placeOrder(
   options: SeedOptions,
   model: GpuModel,
@@ -37,7 +37,13 @@ export async function placeOrder(
   const bondAssets = await bonds.requiredLotAssets(lotId);
   await fund(options, cast.operator, addresses.bonds, bondAssets);
   await send(bonds.post(await bonds.lotBondId(lotId), bondAssets));
-  const letting = { lessee: cast.lessees[0]!, payee: cast.operator.address, isMetered: false, hasCredits: false };
+  const letting = {
+    lessee: cast.lessees[0]!,
+    payee: cast.operator.address,
+    isMetered: false,
+    hasCredits: false,
+    isBinding: true,
+  };
   const leaseId = await openLease(
     options,
     { lotId, model, gpuCount },
