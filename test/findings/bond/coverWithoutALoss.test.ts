@@ -124,7 +124,7 @@ describe("Finding: a cover paid a lot's cost to a facility that was owed nothing
     await expect(bonds.settleLoss(lossId, 9)).to.be.revertedWithCustomError(bonds, "Bonds_LossOpen");
     // The lease's invoices were behind, so the close waits a year for them.
     await w.networkHelpers.time.increase(365 * 86_400);
-    await w.runDate(facility);
+    while ((await facility.nextPaymentAt()) <= (await w.networkHelpers.time.latest())) await facility.distribute();
     await facility.close();
     const lostAssets = await facility.seniorLossAssets();
     expect(lostAssets).to.be.within(300_000n * unit, 500_000n * unit);

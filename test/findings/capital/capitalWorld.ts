@@ -4,6 +4,7 @@ import { LLTV_WAD, RATE_CURVE_WAD } from "../../../server/deploy/parameters.ts";
 import { dealTemplate } from "../../../server/model/deal/template.ts";
 import { calendarOf, facilityTermsOf, later } from "../../../server/model/dealTerms.ts";
 import { FACILITY_STATES } from "../../../server/protocol/deal.ts";
+import { seatAgent } from "../../contracts/agentSeat.ts";
 import { DAY, HOUR } from "../../contracts/capitalStage.ts";
 import { accepted } from "../../contracts/dealFileWorld.ts";
 import { raising } from "../../contracts/deployedCapital.ts";
@@ -134,7 +135,18 @@ export async function held(file: object, monthCount: number) {
     const sum = (place: number) => events.reduce((all, { args }) => all + BigInt(args[place]!), 0n);
     return { repaid: sum(3) / one, shares: sum(5), badDebt: sum(6) / one };
   };
-  /** Waits until the facility can be enforced. Dave then buys its only lot for a percentage of the book value. */
+  /** Makes the last invoices of leases in default. Until then, no stranger's auction falls below book value. */
+  const invoiceLast = async () => {
+    for (const { leaseId } of w.listings) {
+      const { status } = await leases.lease(leaseId);
+      await w.record(Number(status.endAt), facts.offAt);
+      for (let period = status.settledCount; period < status.endCount; period++) await leases.settle(leaseId, period);
+    }
+  };
+  /**
+   * Waits until the facility can be enforced. The agent then lowers the price as fast as it may, until Dave buys the only
+   * lot for a percentage of the book value.
+   */
   const sell = async (percent: bigint) => {
     while (
       !(await accepted(facility.declareInterestDefault(0))) &&
@@ -143,9 +155,13 @@ export async function held(file: object, monthCount: number) {
       await wait(5 * DAY);
     await facility.startAuction(4);
     const priceAssets = ((await valuation.bookAssets(4)) * percent) / 100n;
-    while ((await facility.auctionPriceAssets(4)) > priceAssets) {
-      await wait(DAY / 2);
-      await accepted(facility.startAuction(4));
+    const seat = await seatAgent(w, facility, w.servicer);
+    const price = () => facility.auctionPriceAssets(4);
+    while ((await price()) > priceAssets) {
+      const { dueAt, send } = await seat.schedule("offerLot", 4, (await price()) / 2n + 1n);
+      while ((await time.latest()) < dueAt && (await price()) > priceAssets) await wait(DAY / 2);
+      if ((await price()) > priceAssets) await send();
+      for (let turn = 0; turn < 46 && (await price()) > priceAssets; turn++) await wait(DAY / 2);
     }
     await facility.connect(dave).buy(4, priceAssets);
     await appraise();
@@ -153,5 +169,5 @@ export async function held(file: object, monthCount: number) {
   await appraise();
   await months(monthCount);
   const verbs = { today, appraise, observe, pay, until, wait, months, hasPrice, state, borrow, liquidate, liquidated };
-  return { ...w, ...verbs, sell, facts, token, oracle, market, marketId };
+  return { ...w, ...verbs, invoiceLast, sell, facts, token, oracle, market, marketId };
 }
