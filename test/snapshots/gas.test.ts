@@ -164,7 +164,7 @@ describe("gas of the hot paths", () => {
   });
 
   it("Facility and its classes", async () => {
-    const world = await createWorld({ plainCoin: true, withoutTerms: true });
+    const world = await createWorld({ plainCoin: true });
     const { facility, senior, gate, alice, bob, carol, perform, payRent, toDate } = world;
     await perform();
     await payRent(100_000n * USD);
