@@ -93,6 +93,9 @@ export async function listedLoan(w: LetLots): Promise<Facility> {
 export async function withSuccessor(w: LetLots, terms: Partial<DealTermsStruct>) {
   const facility = await w.created(EARLY);
   await w.perform(facility);
+  // The price also has the residual class's principal, unless the facility holds that much.
+  await w.asset.mint(facility, 200_000n * USD);
+  await facility.sync();
   const value = { valueAssets: 0n, hardwareAssets: 0n, computedAt: at("2027-02-15"), maxAgeSec: DAY };
   await w.appraisal.setValue(facility, value);
   const later = { raiseUntilAt: at("2027-02-20"), firstPaymentAt: at("2027-03-31"), ...w.valued };

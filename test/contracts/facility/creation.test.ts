@@ -84,7 +84,9 @@ describe("Facilities: the creation of a loan or a purchase", () => {
     const { leaseId } = await list(LOT_1);
     await w.registry.connect(w.sponsor).passLot(LOT_1, planned);
     await w.leases.connect(w.sponsor).assign(leaseId, planned);
-    expect(await w.facilities.isFacility(await w.created(LATER))).to.equal(true);
+    await w.facilities.createWithOwnership({ ...w.dealSettings, ...LATER }, NO_TERMS, NO_DEBT_TERMS, false, w.carol);
+    const [created] = await w.facilities.queryFilter(w.facilities.filters.FacilityCreated(), "latest");
+    expect(await w.facilities.isFacility(created!.args.facility)).to.equal(true);
     expect(await w.ethers.provider.getCode(planned)).to.equal("0x");
   });
 
@@ -103,7 +105,7 @@ describe("Facilities: the creation of a loan or a purchase", () => {
       "no lease": undefined,
       "credits for a service level": { sla: [{ availabilityBps: 9_900, creditBps: 1 }] },
       "credits by an efficiency clause": {
-        efficiency: { metric: 1, targetUnits: 1, sharedBps: 1, maxBps: 1, kWhRateAssets: 1n },
+        efficiency: { metric: 1n, targetUnits: 1n, sharedBps: 1n, maxBps: 1n, kWhRateAssets: 1n },
       },
     };
     for (const [what, changed] of Object.entries(UNFIT))

@@ -258,7 +258,11 @@ describe("Facility: redemption by a new facility", () => {
     await w.networkHelpers.time.increaseTo(await w.facility.nextPaymentAt());
     await w.enforceNow();
     await w.facility.startAuction(LOT_1);
-    await expect(w.refinance(1_000_000n * w.unit)).to.emit(w.facility, "Redeemed");
+    const draws = [
+      { lotId: LOT_1, assets: 600_000n * w.unit },
+      { lotId: LOT_2, assets: 400_000n * w.unit },
+    ];
+    await expect(w.next.connect(w.sponsor).refinance(w.facility, draws)).to.emit(w.facility, "Redeemed");
     expect([await w.facility.lotCount(), await w.next.lotCount()]).to.deep.equal([0n, 2n]);
     for (const i of [A, B]) expect(await w.facility.owedAssets(i)).to.equal(0n);
     await refused(w.facility.auctionPriceAssets(LOT_1), "Facility_NoAuction", LOT_1);

@@ -158,7 +158,7 @@ describe("Governance", function () {
             const target = d.targetOf(restriction);
             const { data, refusal } = callOf(restriction, samples);
             const [holder] = d.holdersOf(restriction) as [string];
-            const wallet = d.cast.offices[role as "RISK"];
+            const wallet = d.cast.offices[role === "ENFORCER" ? "AGENT" : (role as "RISK")];
             expect(wallet.address).to.equal(holder);
             const executing = INTERFACES.authority.encodeFunctionData("execute", [target, data]);
             const outcomes = async () =>

@@ -383,7 +383,7 @@ const NO_EXIT = {
   purchaseAssets: 0n,
 };
 
-describe("Valuation: the residual class of a facility with terms", () => {
+describe("Valuation: the residual class of a loan", () => {
   it("has only the capital that the others leave on exit, and no firm rent", async () => {
     const w = await capitalStage();
     const lotId = await addLot(w);
