@@ -2,9 +2,9 @@ import { ZeroAddress } from "ethers";
 
 import { readCallPrice } from "../../../server/model/call/priceNow.ts";
 import { WAD } from "../../../server/protocol/units.ts";
-import { DAY, HOUR, NOW, at, by, casesOf } from "../../worlds/scripted.ts";
+import { DAY, HOUR, NOW, OLDER_DEPLOYMENT, at, by, casesOf } from "../../worlds/scripted.ts";
 
-// A loan has drawn 1,000 on two lots. Its senior tranche is owed 800 and a premium of 10, and its equity 200, of which 50
+// A loan has drawn 1,000 on two lots. Its senior tranche is owed 800 and a premium of 9.48, rounded up, and its equity 200, of which 50
 // are in cash. So the claims are 960. Its table asks for 130 % before the next date, and the lots are worth 900.
 
 const worth = (evidencedAssets: bigint, exitAssets = 0n, owedAssets = 0n, knownAt = NOW) => ({
@@ -15,7 +15,8 @@ const worth = (evidencedAssets: bigint, exitAssets = 0n, owedAssets = 0n, knownA
 });
 const table = (...percents: bigint[]) => {
   const terms = { scheduledWad: percents.map((percent) => (percent * WAD) / 100n) };
-  return { "facility.classAt": by({ 1: { token: at("equity"), outstandingAssets: 200n, terms } }) };
+  const senior = { outstandingAssets: 790n, terms: { callPremiumBps: 120n } };
+  return { "facility.classAt": by({ 0: senior, 1: { token: at("equity"), outstandingAssets: 200n, terms } }) };
 };
 const sponsorHolds = (shares: bigint) => ({ "equity.balanceOf": by({ sponsor: shares }, 0n) });
 const nextDateAt = (dueAt: bigint) => ({ "facility.paymentAt": by({ 1: dueAt }, dueAt + 30n * DAY) });
@@ -27,13 +28,11 @@ const USUAL = {
   "equity.totalSupply": 200n,
   "facility.asset": at("asset"),
   "facility.borrower": at("sponsor"),
-  "facility.callPremiumAssets": by({ 0: 10n }),
   "facility.capitalAssets": 50n,
   "facility.classCount": 2n,
   "facility.drawnAssets": by({ 1: 600n, 2: 400n }),
   "facility.owedAssets": by({ 0: 800n }),
   "facility.paymentCount": 1n,
-  "facility.paysSurplus": true,
   "facility.sponsor": at("sponsor"),
   "telemetry.reportedUntilAt": NOW,
   "valuation.lotValue": at("lotValue"),
@@ -55,8 +54,8 @@ describe("the price of a call, before its dates and its appraisal", () => {
   check("is the claims without a table", table(), BY_CLAIMS);
   check("is the claims above a lower table", table(95n), "Claims, 960, [810 150], 950");
   check(
-    "leaves out the equity's principal in a facility that pays no surplus",
-    { ...OWN, "facility.paysSurplus": false },
+    "leaves out the equity's principal in an older facility that pays no surplus",
+    { ...OWN, deployment: OLDER_DEPLOYMENT, "facility.paysSurplus": false },
     "Claims, 810, [810 0], no table",
   );
   check("is a higher value with the best evidence", worth(1_301n), "Appraisal, 1301, [810 491], 1300");

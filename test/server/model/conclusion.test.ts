@@ -3,6 +3,11 @@ import { expect } from "chai";
 import { reviewedDeal, reviewOf } from "../../../server/model/deal/review.ts";
 import { dealTemplate } from "../../../server/model/deal/template.ts";
 import { factsOf, figureInWords } from "../../../server/model/risk/fileWords.ts";
+import { parseDeal } from "../../../server/model/dealFile.ts";
+import { calmCourse } from "../../../server/model/risk/course.ts";
+import { economyOf } from "../../../server/model/risk/economy.ts";
+import { lossOf } from "../../../server/model/risk/measures.ts";
+import { runPath } from "../../../server/model/risk/path.ts";
 import { creditReport } from "../../../server/model/risk/report.ts";
 import { reportBooklet } from "../../../server/model/risk/reportBooklet.ts";
 import { leadOf } from "../../../server/model/risk/reportData.ts";
@@ -31,8 +36,16 @@ const hoursIn = (month: number) => 100 * 24 * new Date(Date.UTC(2027, 2 + month,
 
 describe("the conclusion of a credit report", () => {
   it("does not lower the worst loss because bills empty the reserve and bring the sale forward", () => {
-    // By the contracts' rules, four instalments repay 635,000 of the 6,500,000, and the late sale 3,917,000.
-    isNear(reportOf(dealTemplate("2027-03-01")).worstDefault.loss, 1 - (635 + 3917) / 6500, 0.001);
+    const { content } = parseDeal("deal", { ...dealTemplate("2027-03-01"), ownership: "loan" });
+    const [start, { worstDefault: worst }] = [economyOf(content), creditReport(content, { paths: 1 }).withoutAgent];
+    const [billed, unbilled] = [true, false].map((paysBills) =>
+      lossOf(
+        runPath({ ...start, paysBills, agentSec: Infinity }, { ...calmCourse(start), stopMonths: [worst.month! - 1] }),
+        0,
+      ),
+    );
+    isNear(worst.loss, unbilled!);
+    expect(billed).to.be.below(unbilled!);
   });
 
   describe("sizes the debt", () => {

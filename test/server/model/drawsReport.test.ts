@@ -70,7 +70,10 @@ describe("The report on a deal with draws", () => {
 
   it("is the ordinary report if all lots come at the start", () => {
     const file = changed(OWN_TERMS, { draws: undefined, policy: undefined, paymentFrequency: "quarterly" });
-    const { keyFigures, worstDefault } = creditReport(parseDeal("deal", file).content, { paths: 1, file });
+    const { keyFigures, worstDefault, withoutAgent } = creditReport(parseDeal("deal", file).content, {
+      paths: 1,
+      file,
+    });
     const draws = { ...OWN_TERMS.draws, commitmentFee: 0, deliveries: [{ lots: [0, 1, 2], on: OWN_TERMS.start }] };
     const { planned } = report(file, { draws });
     expect([planned.largestDebt, planned.lowestCover]).to.deep.equal([keyFigures.largestDebt, keyFigures.cover]);
@@ -78,6 +81,7 @@ describe("The report on a deal with draws", () => {
     expect(planned.pooledCover).to.be.closeTo(keyFigures.cover!, 1e-9);
     expect(planned.yieldOnDrawn).to.be.closeTo(keyFigures.yields[0]!, 1e-6);
     expect(planned.worstDefault.amount).to.be.closeTo(worstDefault.loss * 19_500_000, 0.01);
+    expect(planned.worstDefaultWithoutAgent.amount).to.be.closeTo(withoutAgent.worstDefault.loss * 19_500_000, 0.01);
   });
 
   it("charges a lapsed delivery's fee until the availability ends", () => {
@@ -111,15 +115,16 @@ describe("The report on a deal with draws", () => {
     expect(findLoss({ "lots/0/lease/months": 6 })).to.be.closeTo(1_587_890, 1);
   });
 
+  const flatCurves = Object.fromEntries([0, 1, 2].map((lot) => [`lots/${lot}/residual`, ["50%"]]));
+
   it("keeps the plan's loss where hardware no longer ages, and a delay only speeds up repayment", () => {
-    const curves = Object.fromEntries([0, 1, 2].map((lot) => [`lots/${lot}/residual`, ["50%"]]));
-    const { planned, late } = report(COMMON_END, curves);
+    const { planned, late } = report(COMMON_END, flatCurves);
     expect(Math.max(...late!.losses.map(({ amount }) => amount))).to.be.below(planned.worstDefault.amount);
     expect(late!.worstDefault).to.deep.equal({ ...planned.worstDefault, isAsPlanned: true });
   });
 
   it("keeps the plan's loss of one draw that a delay would lower", () => {
-    const { planned, late } = report(randomDrawnDeal(34));
+    const { planned, late } = report(COMMON_END, flatCurves);
     expect(late!.deliveries[1]).to.include({ worstLoss: planned.deliveries[1]!.worstLoss, isAsPlanned: true });
   });
 

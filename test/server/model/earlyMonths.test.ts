@@ -24,6 +24,8 @@ const loanWith = (changes = {}, senior = {}) => ({
   ownership: "loan",
   start: "2027-03-15",
   termMonths: 24,
+  // Earlier rules read another default floor.
+  auction: { floorBps: 5_000 },
   lots: [lotWith(), lotWith()],
   classes: [{ principal: "2.8m", coupon: "10%", ...senior }],
   ...changes,

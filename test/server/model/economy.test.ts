@@ -70,7 +70,7 @@ describe("a deal after its real bills", () => {
   });
 
   it("keeps the covenant's cover on every date, but leaves the dates after a forced sale out of the papers", () => {
-    const { dates } = run({ operatingCosts, minDscr: "1.1x" }, { paid: () => 0.3 });
+    const { dates } = run({ operatingCosts, minDscr: "1.1x", lease: METERED }, { paid: () => 0.3 });
     expect(dates[2]!.rentCover).to.equal(dates[2]!.cover).and.be.above(0);
     expect(dates.filter(({ cover, rentCover }) => cover !== null && rentCover === null)).not.to.have.length(0);
   });

@@ -51,7 +51,8 @@ describe("the outcomes of a facility's equity", () => {
 
   for (const file of readdirSync("simulate/deals"))
     it(`are in the base case of ${file} within 0.1 % of the credit report, and neither higher nor earlier`, () => {
-      const own = startOf(readDeal(basename(file, ".json")).content);
+      // Only a purchase's equity has outcomes.
+      const own = startOf({ ...readDeal(basename(file, ".json")).content, ownership: "purchase" });
       const flows = runPath(own, calmCourse(own)).flows.at(-1)!;
       const base = outcomesOf(own)[1]!;
       expect(paidIn(base) / totalOf(flows.slice(1))).to.be.within(0.999, 1.000001);

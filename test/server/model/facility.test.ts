@@ -18,8 +18,6 @@ import {
   draw,
   openFacility,
   principalAssets,
-  startFunding,
-  startPerforming,
   subscribe,
   type Facility,
 } from "../../../server/model/facility.ts";
@@ -27,20 +25,7 @@ import { distribute } from "../../../server/model/payment.ts";
 import { leftAfter } from "../../../server/model/schedule.ts";
 import { standstill } from "../../../server/model/standstill.ts";
 import * as triggers from "../../../server/model/triggers.ts";
-import type { FacilityTerms } from "../../../server/model/types.ts";
-import { at, dealTerms, SENIOR } from "./stage.ts";
-
-const DRAWN_AT = at("2027-01-10");
-
-/** 1,000,000 and 400,000 of senior money, 500,000 of the residual; all but the first reserve is drawn. */
-function performing(changes: Partial<FacilityTerms> = {}, leftAssets = 40_000n): Facility {
-  const facility = openFacility(dealTerms(changes));
-  [1_000_000n, 400_000n, 500_000n].forEach((assets, index) => subscribe(facility, index, "holder", assets));
-  startFunding(facility, at("2026-12-31"));
-  draw(facility, "7", 2_000_000n, 1_900_000n - leftAssets);
-  startPerforming(facility, DRAWN_AT);
-  return facility;
-}
+import { at, dealTerms, DRAWN_AT, performing, SENIOR } from "./stage.ts";
 
 const NO_CURE = { covenants: { ...dealTerms().covenants, covenantCureSec: 0n } };
 
@@ -199,7 +184,8 @@ describe("model of a deal: facility", () => {
         100_000n,
       ]);
       expect(releasePrice(facility, DRAWN_AT, "7")).to.equal(1_879_000n);
-      expect(leastPurchase(facility, DRAWN_AT, "7", { listedOptions: new Map([["7", 5n]]) })).to.equal(5n);
+      expect(leastPurchase(facility, "7", { listedOptions: new Map([["7", 5n]]) })).to.equal(5n);
+      expect(leastPurchase(facility, "7")).to.equal(2n ** 256n - 1n);
     });
   });
 
@@ -250,14 +236,16 @@ describe("model of a deal: facility", () => {
   });
 
   describe("end", () => {
-    it("a lot's price falls to its floor, and starts there again", () => {
+    it("a lot's price falls to its book value, and starts there again", () => {
       const facility = performing();
       facility.state = "Enforcement";
-      expect(startAuction(facility, DRAWN_AT, "7")).to.equal(true);
+      const worth = (assets: bigint) => ({ bookValues: new Map([["7", assets]]) });
+      expect(startAuction(facility, DRAWN_AT, "7", worth(900_000n))).to.equal(true);
       const prices = [0n, 1n, 500n, 1_000n, 2_000n].map((sec) => auctionPrice(facility, DRAWN_AT + sec, "7"));
       expect(prices).to.deep.equal([1_800_000n, 1_799_100n, 1_350_000n, 900_000n, 900_000n]);
       expect(startAuction(facility, DRAWN_AT + 999n, "7")).to.equal(false);
-      expect(startAuction(facility, DRAWN_AT + 1_000n, "7")).to.equal(true);
+      // The book value has fallen by more than the fifth that a further auction takes.
+      expect(startAuction(facility, DRAWN_AT + 1_000n, "7", worth(450_000n))).to.equal(true);
       expect(buyLot(facility, DRAWN_AT + 1_500n, "7")).to.equal(675_000n);
       expect(facility.collectionsAssets).to.equal(675_000n);
       // A is paid 715,000, of which 9,677 are interest to the day; the rest, and all of B, is lost.
@@ -279,8 +267,10 @@ describe("model of a deal: facility", () => {
       paidBy(facility, 500_000n);
       const nowAt = at("2027-02-15");
       // A 750,000 + 1 % + 4,017; B 400,000 + 1 % + 4,285: 15 of 28 days.
-      expect(redemptionPrice(facility, nowAt, 0n)).to.equal(1_169_802n);
-      expect(redemptionPrice(facility, nowAt, 1_200_000n)).to.equal(1_200_000n);
+      expect(redemptionPrice(facility, nowAt, 0n, 0n, 500_000n)).to.equal(1_169_802n);
+      expect(redemptionPrice(facility, nowAt, 1_200_000n, 0n, 500_000n)).to.equal(1_200_000n);
+      // The residual class's principal comes on top, as far as the reserve does not cover it.
+      expect(redemptionPrice(facility, nowAt, 0n)).to.equal(1_169_802n + 500_000n - 50_000n);
       redeem(facility, nowAt, 1_200_000n);
       expect(facility.classes.map((book) => book.outstandingAssets)).to.deep.equal([0n, 0n, 500_000n]);
       expect(facility.collectionsAssets).to.equal(30_198n);
@@ -301,9 +291,10 @@ describe("model of a deal: facility", () => {
       expect(redemptionPrice(facility, at("2027-03-15"), 0n)).to.equal(1_674_000n);
 
       const loan = performing({ classes, ownership: "loan" });
-      expect(redemptionPrice(loan, DRAWN_AT, 0n, 0n, 0n, true)).to.be.below(1_500_000n);
+      // The claims are 1,900,000 of principal, 5,805 of interest and 14,000 of premium.
+      expect(redemptionPrice(loan, DRAWN_AT, 0n, 0n, 0n, true)).to.equal(1_919_805n);
       leave(loan, DRAWN_AT, "7");
-      expect(redemptionPrice(loan, DRAWN_AT, 0n)).to.be.below(1_500_000n);
+      expect(redemptionPrice(loan, DRAWN_AT, 0n, 0n, 0n)).to.equal(1_919_805n);
     });
   });
 

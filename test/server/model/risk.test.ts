@@ -39,9 +39,11 @@ function pathOf(deal: Deal, change: Partial<Course> = {}) {
 }
 
 describe("the risk of a deal", () => {
+  // The real deal's size, whose level payment is known, as a purchase.
+  const real = [{ name: "A", principal: "200m", coupon: "12%", dayCount: "30/360", termMonths: 36 }];
   const [xai, crusoe, pool, japan] = [
     dealOf("xai-2026"),
-    parseDeal("crusoe", shippedWithoutCosts("crusoe-2023")).content,
+    parseDeal("crusoe", { ...shippedWithoutCosts("crusoe-2023"), ownership: "purchase", classes: real }).content,
     dealOf("equipment-abs"),
     dealOf("h200-japan"),
   ];

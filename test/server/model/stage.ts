@@ -1,3 +1,11 @@
+import {
+  draw,
+  openFacility,
+  startFunding,
+  startPerforming,
+  subscribe,
+  type Facility,
+} from "../../../server/model/facility.ts";
 import type { ClassTerms, FacilityTerms, LeaseMeter, LeaseTerms, Step } from "../../../server/model/types.ts";
 
 // A small deal and a small lease whose numbers can be followed by hand.
@@ -70,6 +78,18 @@ export function dealTerms(changes: Partial<FacilityTerms> = {}): FacilityTerms {
     ],
     ...changes,
   };
+}
+
+export const DRAWN_AT = at("2027-01-10");
+
+/** 1,000,000 and 400,000 of senior money, 500,000 of the residual; all but the first reserve is drawn. */
+export function performing(changes: Partial<FacilityTerms> = {}, leftAssets = 40_000n): Facility {
+  const facility = openFacility(dealTerms(changes));
+  [1_000_000n, 400_000n, 500_000n].forEach((assets, index) => subscribe(facility, index, "holder", assets));
+  startFunding(facility, at("2026-12-31"));
+  draw(facility, "7", 2_000_000n, 1_900_000n - leftAssets);
+  startPerforming(facility, DRAWN_AT);
+  return facility;
 }
 
 export const IDLE: LeaseMeter = {

@@ -16,7 +16,13 @@ import { termRows } from "../../../server/model/risk/termWords.ts";
 import { YEAR_SEC } from "../../../server/protocol/seconds.ts";
 
 describe("the yield to worst", () => {
-  const file = JSON.parse(readFileSync("simulate/deals/xai-2026.json", "utf8")) as object;
+  /** A shipped deal as a purchase without its table of call prices. */
+  const readUntabled = (name: string) => ({
+    ...(JSON.parse(readFileSync(`simulate/deals/${name}`, "utf8")) as object),
+    ownership: "purchase",
+    callPricesBps: undefined,
+  });
+  const file = readUntabled("xai-2026.json");
 
   it("stands beside the base yield in the check, the report and the issuer's warning", () => {
     const { deal, summary } = reviewOf(file);
@@ -35,7 +41,7 @@ describe("the yield to worst", () => {
 
   it("counts a table of call prices under take-or-pay rent, and not under rent by the hour", () => {
     const yieldsOf = (name: string) => {
-      const deal = reviewOf(JSON.parse(readFileSync(`simulate/deals/${name}.json`, "utf8"))).deal!;
+      const deal = reviewOf(readUntabled(`${name}.json`)).deal!;
       return [yieldToWorstOf(deal)!, yieldToWorstOf({ ...deal, callPricesBps: proposeCallPrices(deal) })!] as const;
     };
     const [[firm, firmTabled], [hourly, hourlyTabled]] = [yieldsOf("xai-2026"), yieldsOf("crusoe-2023")];
@@ -46,7 +52,7 @@ describe("the yield to worst", () => {
 
   it("comes with the table in the report's terms, and in risks that fit a prospectus", () => {
     for (const name of readdirSync("simulate/deals")) {
-      const plain = reviewOf(JSON.parse(readFileSync(`simulate/deals/${name}`, "utf8"))).deal!;
+      const plain = reviewOf(readUntabled(name)).deal!;
       const deal = { ...plain, callPricesBps: proposeCallPrices(plain) };
       const texts = describeCallRisks(deal).map(({ text }) => text);
       expect(Math.max(...texts.map(({ length }) => length)), name).to.be.at.most(600);
