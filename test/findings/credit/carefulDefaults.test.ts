@@ -117,8 +117,9 @@ describe("Findings: what a new facility exposes lenders to", function () {
   });
 
   it("is no class of a facility without listed lots, where a sham lease would raise the price", async () => {
-    expect((await create(36)).said).to.contain("names them: A, B. This facility lists no lots");
-    expect(await exposed()).to.deep.equal([]);
+    expect((await attempt(36)).said).to.contain("would list no lots");
+    // Such a facility can still come from elsewhere, and be completed with --created.
+    expect(defaultClassesOf(parseDeal("deal", dealTemplate("2026-03-01")).content, false)).to.deep.equal([]);
   });
 
   it("is no class whose balloon exceeds the hardware's exit value at maturity, however that is written", () => {
@@ -143,14 +144,12 @@ describe("Findings: what a new facility exposes lenders to", function () {
   });
 
   it("has a book value that follows a live index down", async () => {
-    const { registry, valuation } = contracts();
+    const { valuation } = contracts();
     await fix(-3, 200);
-    expect((await create(36)).said).to.not.contain("follows no rent index");
-    await send(registry.registerSite("0x5553", id("grid")));
-    await send(registry.registerLot(1, id(MODEL.name), 8, 1_000_000n, TODAY_AT, id("boards")));
+    expect((await create(36, ...(await listedLot()))).said).to.not.contain("follows no rent index");
     await fix(-2, 140);
     await fix(-1, 100);
-    expect(Number(await valuation.bookAssets(1))).to.be.within(490_000, 510_000);
+    expect(Number(await valuation.bookAssets(1))).to.be.within(4.9e12, 5.1e12);
     // A proposed curve must stay the same call while further days are fixed, but not once the publishers have stopped.
     expect(await referenceDayOf(contracts(), MODEL.name, TODAY_AT)).to.equal(TODAY_AT - 3 * DAY_SEC);
     expect(await referenceDayOf(contracts(), MODEL.name, TODAY_AT, TODAY_AT + 5 * DAY_SEC)).to.equal(0);
@@ -159,13 +158,13 @@ describe("Findings: what a new facility exposes lenders to", function () {
   it("follows no index whose publishers have stopped, and says so", async () => {
     await fix(-1, 200);
     await world.provider.send("evm_mine", [TODAY_AT + 5 * DAY_SEC]);
-    expect((await create(36)).said).to.contain(`${MODEL.name} follows no rent index`);
+    expect((await create(36, ...(await listedLot()))).said).to.contain(`${MODEL.name} follows no rent index`);
     const { referenceWad, residualBps } = await contracts().valuation.curve(id(MODEL.name));
     expect([referenceWad, residualBps.length > 0]).to.deep.equal([0n, true]);
   });
 
   it("has the lending rates that the rules state", async () => {
-    await create(36, "--add-classes", "A");
+    await create(36, "--add-classes", "A", ...(await listedLot()));
     const market = readDeployment(file("deployment.json")).facilities[0]!.markets[0]!;
     const model = contracts().rateModel(market.irm);
     const page = readFileSync(join(import.meta.dirname, "../../../docs/rules/capital.md"), "utf8").replace(/ +/g, " ");

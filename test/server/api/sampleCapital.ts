@@ -29,6 +29,7 @@ export function sampleCapital() {
     putCredential: refused,
     declineCredential: unknown,
     prospectuses: none,
+    acceptedRisks: none,
     putProspectus: refused,
     application: unknown,
     applications: none,
