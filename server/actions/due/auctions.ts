@@ -1,9 +1,7 @@
-import { min } from "../../protocol/bigints.ts";
-import { addMonths } from "../../protocol/calendar.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
-import { convertedAssets } from "../../protocol/currencies.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { AUCTION_WARNING_SEC } from "../../protocol/scheduledCalls.ts";
+import { readBookAssets, readListedRentAssets } from "../workout/lotWorth.ts";
 import type { Review } from "./call.ts";
 
 /**
@@ -31,27 +29,9 @@ export async function shouldLeaveAuction(review: Review, lotId: bigint, priceAss
  * Whether a further auction would have a lower floor. With listed rent to come, that floor is the book value and this
  * rent, which the agent may have undercut. A start at the same floor would only put off the next real one.
  */
-async function canFall({ contracts, facility }: Review, lotId: bigint, priceAssets: bigint): Promise<boolean> {
-  const { leases, valuation } = contracts;
+async function canFall({ contracts, address }: Review, lotId: bigint, priceAssets: bigint): Promise<boolean> {
   if (priceAssets <= 1n) return false;
-  const [leaseId, listedId] = await Promise.all([leases.leaseOf(lotId), facility.listedLeaseOf(lotId)]);
-  if (leaseId === 0n || leaseId !== listedId) return true;
-  const [{ terms, status }, dollarAssets, { rateRay }] = await Promise.all([
-    leases.lease(leaseId),
-    valuation.bookAssets(lotId),
-    facility.exchangeRate(),
-  ]);
-  const bookAssets = convertedAssets(dollarAssets, rateRay);
-  // A renewal may not be listed. Leaving it out can cause a needless start, but never prevents one.
-  const endCount = min(status.endCount, terms.periodCount);
-  let rentAssets = 0n;
-  for (let period = status.settledCount; period < endCount; period++) {
-    const [{ fromAt, untilAt }, assets] = await Promise.all([
-      leases.periodAt(leaseId, period),
-      leases.rentAt(leaseId, period),
-    ]);
-    rentAssets += (assets * (untilAt - fromAt)) / (addMonths(terms.startAt, Number(period) + 1) - fromAt);
-    if (rentAssets > 0n && bookAssets + rentAssets >= priceAssets) return false;
-  }
-  return true;
+  // Leaving a renewal out can cause a needless start, but never prevents one.
+  const rentAssets = await readListedRentAssets(contracts, address, lotId, false);
+  return rentAssets === 0n || ((await readBookAssets(contracts, address, lotId)) ?? 0n) + rentAssets < priceAssets;
 }
