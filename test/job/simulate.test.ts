@@ -171,7 +171,11 @@ describe("npm run simulate", function () {
     });
   });
 
+  const unsafe = join(folder, "unsafe.json");
+  before(() => writeFileSync(unsafe, JSON.stringify({ ...SMALL_DEAL, auction: { days: 7 } })));
+
   for (const [args, said] of [
+    [["--deal", unsafe], "simulate: the factory would refuse small. An auction of 7 days"],
     [["--deal", "nowhere"], 'simulate: deal "nowhere" is not a file, and not one of xai-2026, '],
     [["--deal", "ddtl", "--scenario", "flood"], 'simulate: scenario "flood" is not a file, and not one of base, '],
     [["--deal", "ddtl", "--paths", "0"], "argument '0' is invalid. must be a whole number from 1 to 1000000."],
@@ -179,7 +183,7 @@ describe("npm run simulate", function () {
     [["--deal", "ddtl", "--json", "--csv"], "error: --json and --csv both write to standard output; give --csv a file"],
     [[], "error: required option '--deal <name>' not specified"],
   ] as [string[], string][]) {
-    it(`ends with 1 and what is wrong: ${args.join(" ")}`, async () => {
+    it(`ends with 1 and what is wrong: ${args.join(" ").replace(folder, ".")}`, async () => {
       const { code, stdout, stderr } = await run(args);
       expect([code, stdout]).to.deep.equal([1, ""]);
       expect(stderr).to.contain(said);
@@ -229,7 +233,9 @@ const STORIES = {
     "first stops paying",
     "first is in default, and its lease ends",
     "→ EarlyAmortisation",
+    "the security agent accelerates the loan",
     "→ Enforcement",
+    "the security agent offers one",
     "one is sold for",
   ],
   outage: ["first gets a credit for downtime", "breach: coverage of one", "cured: coverage of one"],

@@ -48,7 +48,7 @@ describe("deals and scenarios of the simulation", () => {
       for (const name of SCENARIO_NAMES) expect(readScenario(name).content.name).to.equal(name);
     });
 
-    // Every number must name its source, except counts, kinds and zeros.
+    // Every number must name its source, except counts, kinds, zeros and the table that `deal --call-prices` writes.
     for (const name of DEAL_NAMES) {
       it(`of ${name} mark every figure with its source`, () => {
         const unmarked: string[] = [];
@@ -59,7 +59,7 @@ describe("deals and scenarios of the simulation", () => {
           } else if (/\d/.test(String(json)) && !/^(0|10000)$/.test(String(json))) unmarked.push(path);
         };
         visit("", jsonOf("deals", name));
-        const named = /\/(?:lot|startMonth|model|name|title|about|gridZone)$/;
+        const named = /\/(?:lot|startMonth|model|name|title|about|gridZone|callPricesBps\/\d+)$/;
         expect(unmarked.filter((path) => !named.test(path))).to.deep.equal([]);
       });
     }

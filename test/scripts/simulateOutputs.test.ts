@@ -120,7 +120,7 @@ function resultOf(events: string[]): SimulationResult {
 describe("what a simulation gives", () => {
   it("begins with the deal's title, size and term", () =>
     expect(dealText(readDeal("ddtl").content)).to.equal(
-      "CoreWeave DDTL-like · $15,520,000,000.00, of which $11,171,000,000.00 is debt · 2025-01-01 to 2031-01-01 · 72 payment dates",
+      "CoreWeave DDTL-like · $11,171,000,001.00, of which $11,171,000,000.00 is debt · 2025-01-01 to 2031-01-01 · 72 payment dates",
     ));
 
   describe("yields", () => {

@@ -26,7 +26,8 @@ const DEAL = {
 };
 
 async function played(ownership: string, scenario: string) {
-  const [deal, course] = [parseDeal("short", { ...DEAL, ownership }).content, readScenario(scenario).content];
+  const table = ownership === "purchase" && { callPricesBps: [10_000] };
+  const [deal, course] = [parseDeal("short", { ...DEAL, ownership, ...table }).content, readScenario(scenario).content];
   const chain = await openChain(calendarOf(deal).startAt - DAY_SEC);
   try {
     const scene = await setScene(deal, course, chain);

@@ -14,6 +14,7 @@ const EURIBOR = { index: "EURIBOR", floorBps: 100, capBps: 500, assumedBps: 250 
 const DEAL = {
   name: "terms",
   title: "Every term at once",
+  ownership: "purchase",
   currency: "EUR",
   start: "2027-12-31",
   termMonths: 10,
@@ -99,7 +100,10 @@ describe("A simulated deal in yen whose rents fall to a hundredth", function () 
     expect(periods[0]!.events.join("\n"))
       .to.match(/class A misses ¥[\d.]+ of interest/)
       .and.match(/class B misses ¥[\d.]+ of principal/);
-    // After three months the lot has 85 % of its cost, and buyers bid 65 % of that.
-    expect(closing!.events.join("\n")).to.match(/one is sold for 441\d{4} yen/);
+    // Enforcement begins after three months. The agent's offer comes a month later, and meets the bid within another.
+    // The lot then has between 80 % and 75 % of its cost, and buyers bid 65 % of that.
+    const story = [...periods, closing!].flatMap(({ events }) => events).join("\n");
+    expect(Number(/one is sold for (\d+) yen/.exec(story)?.[1]) / (8e6 * 0.65)).to.be.within(0.75, 0.8);
+    expect(story).to.contain("the purchase runs as a loan");
   });
 });

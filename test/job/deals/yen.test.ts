@@ -21,6 +21,7 @@ const [DEAL, SCENARIO] = [readDeal("h200-japan").content, readScenario("rates").
 const DOLLAR_DEAL = {
   name: "dollar",
   title: "In dollars",
+  ownership: "purchase",
   start: "2028-12-01",
   termMonths: 4,
   lots: [{ model: "NVIDIA H200", gpus: 32, country: "US", cost: "1000000", lease: { rent: "300000" } }],

@@ -11,7 +11,8 @@ import {
 import { resultsOf } from "../../../server/model/buying.ts";
 import { SALE_SEC } from "../../../server/model/premises.ts";
 import { sum } from "../../../server/protocol/bigints.ts";
-import { send, sendAppraisal } from "../../../server/protocol/contracts.ts";
+import { INTERFACES, send, sendAppraisal } from "../../../server/protocol/contracts.ts";
+import { tryAgentCall } from "../../../server/protocol/scheduledCalls.ts";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import type { Facility, LotDetail } from "../../../server/schemas/api.ts";
 import type { Lease, Receivable } from "../../../server/schemas/leases.ts";
@@ -113,16 +114,21 @@ describe("what stands behind a facility's shares", () => {
         expect(commitment.largest!.boundAssets).to.equal(5n * commitment.largest!.monthlyAssets!);
         expect(stop("Leaving").stopAt).to.equal(String(EXIT_AT));
       }
-      const { pledges, backing, cover, commitment, stop } = await read("purchase");
+      const { pledges, backing, cover, stop } = await read("purchase");
+      // A purchase begins with fixed rent alone. Its second lot is taken to be let again by the hour.
+      const lots = backing.lots.map((lot, place) =>
+        place === 0 ? lot : { ...lot, lease: { ...lot.lease!, pricing: "Metered" as const } },
+      );
+      const withUse = (assets: bigint | null) =>
+        findCommittedTerm(
+          leasesAhead(pledges, lots, () => assets),
+          cover,
+        );
+      const commitment = withUse(null);
       const { way, endAt, monthlyAssets } = commitment.largest!;
       expect([way.kind, way.at < endAt]).to.deep.equal(["whole", true]);
       expect(commitment).to.include({ untilAt: endAt, isShort: false, usedAssets: null, partBps: null });
       expect(stop("Leaving").feeAssets).to.equal(String(way.cutAssets));
-      const withUse = (assets: bigint) =>
-        findCommittedTerm(
-          leasesAhead(pledges, backing.lots, () => assets),
-          cover,
-        );
       expect(withUse(monthlyAssets! / 4n)).to.include({ untilAt: endAt, partBps: 8000 });
       expect(withUse(2n * monthlyAssets!)).to.include({ untilAt: null, isShort: true });
     });
@@ -212,6 +218,13 @@ describe("what stands behind a facility's shares", () => {
       expect(told.loan.classOwedAssets).to.deep.equal([earlyExit!.owedAssets]);
       const [leaseId] = five.deals.loan.leaseIds;
       const runs = (["loan", "pool"] as const).map((kind) => ({ kind, soldAt: Infinity, isOver: false }));
+      const { provider, cast } = five.world;
+      const agent = five.as(cast.admin);
+      const data = INTERFACES.facility.encodeFunctionData("accelerate");
+      const mayAccelerate = async (to: string) => {
+        const chain = { contracts: agent, ethCall: (params: unknown[]) => provider.send("eth_call", params) };
+        return (await tryAgentCall(chain, { proposer: cast.admin.address, to, data })).kind === "Passes";
+      };
 
       for (let month = 4; runs.some(({ isOver }) => !isOver); month++) {
         expect(month).to.be.below(24);
@@ -224,10 +237,21 @@ describe("what stands behind a facility's shares", () => {
         if (month === 6) await five.payAll(leaseId!, 5);
         const dueAt = dayAt(month, 20);
         const open = runs.filter(({ isOver }) => !isOver);
-        await goTo(dueAt - DAY_SEC);
+        const accelerated = new Set<Kind>();
+        for (const { kind } of open)
+          if (await mayAccelerate(five.deals[kind].address)) {
+            await send(agent.authority.schedule(five.deals[kind].address, data, dueAt - DAY_SEC));
+            accelerated.add(kind);
+          }
+        // A minute later each month, so that an auction of 30 days has ended.
+        await goTo(dueAt - DAY_SEC + 60 * month);
         for (const run of open) {
           const facility = five.facilityOf(run.kind);
           // As the scenarios assume, enforcement counts from a payment date.
+          if (accelerated.has(run.kind)) {
+            await send(agent.facility(five.deals[run.kind].address).accelerate());
+            run.soldAt = dueAt + Number(SALE_SEC);
+          }
           for (const declare of [facility.declareInterestDefault, facility.declareMaturityDefault])
             if (
               await declare.staticCall(0).then(
@@ -239,9 +263,9 @@ describe("what stands behind a facility's shares", () => {
               run.soldAt = dueAt + Number(SALE_SEC);
             }
           run.isOver = run.soldAt <= dueAt;
-          // Two auctions bring the price below the debt, so that all of it goes to the senior tranches.
+          // Three auctions bring the price below the debt, so that all of it goes to the senior tranches.
           for (const lotId of five.deals[run.kind].lotIds)
-            if (run.soldAt <= dayAt(month + 2, 20) && !run.isOver) await send(facility.startAuction(lotId));
+            if (run.soldAt <= dayAt(month + 3, 20) && !run.isOver) await send(facility.startAuction(lotId));
             else if (run.isOver) await send(facility.buy(lotId, MaxUint256));
         }
         await goTo(dueAt);
