@@ -104,7 +104,7 @@ export async function desertedChain(closing: Closing, release?: Release) {
     give: (wallet: Wallet, assets: bigint, spender = wallet.address) =>
       fund({ provider, addresses }, wallet, spender, assets),
     /** Creates a facility that is not in the deployment file. */
-    async create(name: string) {
+    async create(name: string, borrower = cast.equity) {
       const { seniorAssets, costAssets } = world;
       const offering = {
         name,
@@ -114,7 +114,7 @@ export async function desertedChain(closing: Closing, release?: Release) {
         raiseUntilAt: PAYMENT_AT + DAY,
         firstPaymentAt: at("2026-03-03"),
       };
-      return await createLoan(contracts, facilitySettings(addresses, cast, offering), cast.equity);
+      return await createLoan(contracts, facilitySettings(addresses, cast, offering), borrower);
     },
     async reset() {
       await provider.send("evm_revert", [snapshot]);

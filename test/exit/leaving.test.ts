@@ -66,7 +66,7 @@ describe("leaving with all servers gone", function () {
   });
 
   it("a subscriber finds a facility that is newer than its file, and gets its refund", async () => {
-    await subscribe(w.holder, (await w.create(HOSTILE)).facility, 1, 77n * USD);
+    await subscribe(w.holder, (await w.create(HOSTILE, w.holder)).facility, 1, 77n * USD);
     expect(await w.exit(w.holder, `show --account ${w.holder.address}`)).to.include("<img src=x> [2J Residual: 77.0");
     await w.reach(PAYMENT_AT + 2 * DAY);
     expect(await w.exit(w.holder, "redeem --yes")).to.include("This deployment has no vault.");
@@ -107,7 +107,7 @@ describe("leaving with all servers gone", function () {
     expect(await verify([facilityCode, classTokenCode])).to.deep.equal({ comparedCount: 8, differing: [] });
     expect(await verify([place.address, classTokenCode]).catch(String)).to.match(/Facility at .*: the code differs/);
     await send(cast.admin.connect(w.provider).sendTransaction({ to, data }));
-    const { facility, classTokens } = await w.create("Two");
+    const { facility, classTokens } = await w.create("Two", cast.lender);
     write([{ address: facility, classTokens, prices: [], markets: [] }]);
     expect(await contracts.facilities.versionOf(facility)).to.equal(1n);
     await prepay();

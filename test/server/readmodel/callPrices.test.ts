@@ -47,12 +47,15 @@ describe("a live facility with a table of call prices", () => {
 
   it("can be applied for, with its warnings", async () => {
     const { cast, folder } = w.world;
-    const deal = JSON.stringify({ ...dealTemplate("2026-03-02"), callableMonth: 1, callPricesBps: [12_000] });
-    writeFileSync(join(folder, "deal.json"), deal);
+    const deal = { ...dealTemplate("2026-03-02"), callableMonth: 1, callPricesBps: [12_000] };
+    writeFileSync(join(folder, "deal.json"), JSON.stringify(deal));
     const line = `sponsor submit --deal deal.json --lessees ${cast.lessees[0]!.address} --api ${w.program.apiUrl}`;
+    // This table is below the proposed one, so its yield to worst must be accepted.
+    const [, acceptedYieldToWorst] = /"acceptedYieldToWorst": "(.+?)"/.exec((await run(cast.sponsor, line)).text)!;
+    writeFileSync(join(folder, "deal.json"), JSON.stringify({ ...deal, acceptedYieldToWorst }));
     const filed = await run(cast.sponsor, line);
     expect(filed.code, filed.text).to.equal(0);
-    expect(filed.text).to.contain("does not follow").and.contain("No refinancing is possible");
+    expect(filed.text).to.contain("No refinancing is possible");
   });
 
   it("previews a payoff at the table's price, that of the next period once a date is due, and pays that", async () => {

@@ -20,7 +20,8 @@ import type { FacilityValue } from "../../../server/schemas/values.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import { formatAssets, WAD } from "../../../server/protocol/units.ts";
-import { createdIn, facilitySettings } from "../../../world/facility.ts";
+import { facilitySettings, openFacility } from "../../../world/facility.ts";
+import { presentCredential } from "../../../world/seed.ts";
 import { fixDay } from "../../../world/quotes.ts";
 import { runHere } from "../../worlds/commands.ts";
 import {
@@ -79,7 +80,7 @@ describe("a deal with debt terms and a rent in steps", () => {
     const feed = await new MockFeed__factory(admin).deploy(8, 666_667);
     yen = await coin.getAddress();
     await send(as(admin).currencies!.list(yen, hexlify(toUtf8Bytes("JPY")), feed, 7 * DAY_SEC, 100));
-    for (const holder of [cast.equity, cast.lessees[0]!]) await send(coin.mint(holder, 10n * COST));
+    for (const holder of [cast.equity, cast.operator, cast.lessees[0]!]) await send(coin.mint(holder, 10n * COST));
     await send(
       as(cast.operator).registry.registerLot(1, id(fleet[0]!.model.name), 2, 10n ** 11n, START_AT, id("third")),
     );
@@ -138,7 +139,7 @@ describe("a deal with debt terms and a rent in steps", () => {
       false,
       cast.operator,
     );
-    const { facility, classTokens } = createdIn(await send(creation));
+    const { facility, classTokens } = await openFacility(as(cast.admin), creation);
     address = facility;
     const facilities = [...deployment.facilities, { address, classTokens, prices: [], markets: [] }];
     writeFileSync(join(world.folder, "public.json"), JSON.stringify({ ...deployment, facilities }));
@@ -157,9 +158,10 @@ describe("a deal with debt terms and a rent in steps", () => {
 
   it("keeps a period's rate when the index moves, and expects the newest one for later periods", async () => {
     const { cast, provider } = world;
-    await send(as(cast.equity).classToken(yen).approve(address, COST));
+    await presentCredential(world, as(cast.admin), cast.operator.address, START_AT);
+    await send(as(cast.operator).classToken(yen).approve(address, COST));
     await send(
-      as(cast.equity)
+      as(cast.operator)
         .facility(address)
         .subscribe(1, COST - SENIOR),
     );

@@ -153,6 +153,23 @@ describe("a running facility, as its sponsor sees it", () => {
     });
   }
 
+  describe("as a purchase", () => {
+    inWorld({ isPurchase: true, covenants: { trapDscrBps: 6_000, amortiseDscrBps: 1_000 } });
+
+    it("has the same outcomes for its equity before and after rent is collected", async () => {
+      await goTo("03-05");
+      await keep();
+      await pay(1, 1);
+      const waiting = await outcomes();
+      await send(facility().collect());
+      const moves = (await outcomes()).map((dollars, place) => Math.abs(Number(dollars - waiting[place]!)));
+      expect(
+        moves.map((dollars) => dollars < 10),
+        "rent counts once, wherever it is",
+      ).to.deep.equal([true, true, true, true]);
+    });
+  });
+
   describe("without reports", () => {
     inWorld({ covenants: { trapDscrBps: 6_000, amortiseDscrBps: 1_000 } });
 
@@ -196,14 +213,8 @@ describe("a running facility, as its sponsor sees it", () => {
       expect(paid).to.deep.include({ unpaid: [], uncollectedAssets: assets, collectedAssets: "0" });
       expect((await get<FacilityValue>("/value")).parts.uncollectedAssets).to.equal(assets);
       expect((await get<EquityOutcomes>("/outcomes")).defaulter).to.include({ rentBps: 10_000, isOverdue: false });
-      const waiting = await outcomes();
       await send(facility().collect());
       expect(await servicing()).to.include({ uncollectedAssets: "0", collectedAssets: assets });
-      const moves = (await outcomes()).map((dollars, place) => Math.abs(Number(dollars - waiting[place]!)));
-      expect(
-        moves.map((dollars) => dollars < 10),
-        "rent counts once, wherever it is",
-      ).to.deep.equal([true, true, true, true]);
       await goTo("03-17");
       await expectPaid(invoiced.forecast!, paid.forecast!);
     });

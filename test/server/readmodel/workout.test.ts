@@ -268,7 +268,7 @@ describe("deals in trouble, as holders see them", () => {
       await send(as(admin).facility(address).releaseLost(lotIds[0]!, MaxUint256));
       await expectExact(address);
       expect(await told("LossSettled", address)).to.contain(
-        `lot ${lotIds[0]} with ${price.replace(/(\d{3}\.\d\d)\d*/, ",$1").replace(".00", "")} tUSD`,
+        `lot ${lotIds[0]} was replaced with ${price.replace(/(\d{3}\.\d\d)\d*/, ",$1").replace(".00", "")} tUSD`,
       );
       await send(facility.payOff(MaxUint256));
       await expectExact(address);

@@ -11,7 +11,7 @@ import { contractsAt, send, sendAppraisal } from "../../../server/protocol/contr
 import { rateRayOf } from "../../../server/protocol/currencies.ts";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import type { EquityOutcomes } from "../../../server/schemas/outcomes.ts";
-import { createdIn, facilitySettings, PLAIN_DEBT } from "../../../world/facility.ts";
+import { facilitySettings, openFacility, PLAIN_DEBT } from "../../../world/facility.ts";
 import { gpuModel } from "../../../world/catalogue.ts";
 import { generateHost } from "../../../world/exporter.ts";
 import { fund } from "../../../world/seed.ts";
@@ -69,6 +69,8 @@ describe("the yield to worst of a live facility", () => {
       firstPaymentAt: raiseUntilAt + 35 * DAY_SEC,
     });
     const letting = { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
+    // The least table that repays what was drawn.
+    if (callDayCount !== undefined) settings.classes[1]!.terms.scheduledWad = [10n ** 18n];
     const creation = as(cast.admin).facilities.createWithOwnership(
       { ...settings, callableAt: callDayCount === undefined ? 0 : raiseUntilAt + callDayCount * DAY_SEC },
       { letting, listings: [{ lotId: 1, leaseId: 1 }], datesAt: [], bonds: ZeroAddress },
@@ -76,7 +78,7 @@ describe("the yield to worst of a live facility", () => {
       true,
       ZeroAddress,
     );
-    const { facility, classTokens } = createdIn(await send(creation));
+    const { facility, classTokens } = await openFacility(as(cast.admin), creation);
     facilities.push({ address: facility, classTokens, prices: [], markets: [] });
     return `subscribe --facility ${facility} --amount 1000 --dry-run --class`;
   };
