@@ -16,8 +16,8 @@ describe("the high known issues of a loan on the chain", () => {
   let world: RunningWorld;
   let program: Program;
 
-  const start = async (isListed: boolean) => {
-    world = await startWorld({ isListed });
+  const start = async (isFitToIssue: boolean) => {
+    world = await startWorld({ isFitToIssue });
     program = await startRunning({ ...world, cast: { ...world.cast, oracles: [] } }, join(world.folder, "program"));
   };
   afterEach(async () => {
