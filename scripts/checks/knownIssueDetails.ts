@@ -21,69 +21,80 @@ export interface IssueDetails {
 const DOORS = "findings/facility/doorsBesideTheCall";
 const FACILITY_RISKS = "findings/facility/statedRisks";
 const SPARED = "findings/facility/sparedSetUps";
+const AGENT = "findings/facility/agentSetsTheFloor";
+const AGENT_LIMITS = "findings/facility/limitsOfTheAgent";
+const CLOCKS = "findings/facility/clocksOfTheAgent";
+const BLOCKLISTED = "findings/facility/blocklistedLeases";
 const LENDING_RISKS = "findings/capital/statedRisks";
 const NO_PRICE = "findings/capital/evidenceRuleCosts";
 
 export const ISSUE_DETAILS: Readonly<Record<number, IssueDetails>> = {
   1: {
     place: "Sales.releaseLost",
-    move: "An operator stops its meters, pays for the lot as lost, and keeps it.",
-    bound: "the lot's worth with its rent, less that payment",
+    move: "An operator stops its meters, and a security agent that colludes or does not inspect the lot settles it as lost.",
+    bound: "the lot's worth with its rent, less the agent's payment",
     reason: "no contract can see a fire",
     shownBy: [[DOORS, "a table of call prices binds only a call"]],
-    sparedBy: [[SPARED, "repays a loan on one lot in full after a feigned casualty"]],
+    sparedBy: [
+      [AGENT, "frees no lot for a feigned casualty"],
+      [SPARED, "repays a loan on one lot in full after a feigned casualty"],
+    ],
   },
   2: {
     place: "Sales._requireForSale",
-    move: "The operator provokes early amortisation. Once the senior debt is repaid, it buys the lot and ends the lease.",
-    bound: "the lease's remaining rent",
+    move: "Once a lot's listed lease is over, nothing protects a later one. The operator can fake downtime to lower its rent, or provoke early amortisation, buy the lot once the senior debt is repaid, and end the lease.",
+    bound: "the later lease's rent",
     reason: "a sham lease could otherwise block every sale",
-    shownBy: [[DOORS, "other ways to the hardware"]],
-    sparedBy: [[SPARED, "sells a leased lot after a breach on paper only if it is exposed"]],
+    shownBy: [["findings/facility/laterLease", "Stated risks of a purchase whose lot was let again"]],
+    sparedBy: [[SPARED, "sells no leased lot after a breach on paper"]],
   },
   3: {
     place: "Sales.startAuction",
-    move: "Each auction lowers the price, so an operator without a rival buys for almost nothing. Two late rents can start an auction, and every purchase ends in one.",
+    move: "Unless the security agent holds the price and finds bidders, an operator without a rival waits while it falls. Without listed rent, it falls by a fifth a month if the agent is absent, and by half if the agent colludes. A held price still follows book value down.",
     bound: "the lot's worth",
-    reason: "a reserve price delays honest sales",
+    reason: "a fixed reserve price delays honest sales",
     shownBy: [
-      [FACILITY_RISKS, "to a lone bidder"],
+      [AGENT_LIMITS, "without an agent, a lone bidder's price falls"],
+      [AGENT_LIMITS, "stated risk: in a weak market"],
+      [AGENT_LIMITS, "a dishonest agent halves"],
+      [AGENT_LIMITS, "an operator that has no rival"],
       ["findings/capital/lendingBidders", "without an independent bidder"],
     ],
+    sparedBy: [[AGENT, "gives a lone bidder no price below book value"]],
   },
   4: {
-    place: "Sales._requireForSale",
-    move: "One lessee stops paying, while the other rents prevent enforcement. Sequential pools wait longest.",
-    bound: "the lot's fall in value until the sale",
-    reason: "each remedy could be blocked or abused",
-    shownBy: [[FACILITY_RISKS, "leaves a sequential pool's notes"]],
-    sparedBy: [[SPARED, "offers the only lot of a deal once its rent has stopped"]],
+    place: "Sales.offerLot",
+    move: "A lessee stops paying, while gifts or a pool's other rents pay the debt service. Only the security agent can then offer a purchase's lot, or accelerate a loan. Sequential pools and balloons lose most if it is absent.",
+    bound: "the hardware's fall in value until the sale",
+    reason: "no contract can tell a gift from rent, or a sham lease from a good one",
+    shownBy: [
+      [FACILITY_RISKS, "leaves a sequential pool's notes"],
+      [FACILITY_RISKS, "lets gifts of 900,000 put off the enforcement"],
+    ],
+    sparedBy: [
+      [AGENT, "lets the agent sell a pool's idle lot"],
+      [AGENT, "lets the agent sell although gifts pay the debt service"],
+    ],
   },
   5: {
-    place: "Covenants._requireShort",
-    move: "Anyone pays the debt service while no rent comes. Tranches with a balloon lose most.",
-    bound: "the hardware's fall in value meanwhile",
-    reason: "a gift can be relabelled as rent",
-    shownBy: [[FACILITY_RISKS, "lets gifts of 900,000 put off the enforcement"]],
+    place: "Covenants.accelerate",
+    move: "A borrower pays itself the scheduled rent, so that no covenant is breached, and stops when the collateral covers least.",
+    bound: "the gap, and what a sale brings less than book value",
+    reason: "only a smaller loan ends it, and an issuer can accept the gap in the prospectus",
+    shownBy: [[CLOCKS, "its gap stays a risk"]],
+    sparedBy: [[CLOCKS, "has no gap, and loses nothing"]],
   },
   6: {
     place: "Invoice.compute",
-    move: "An operator withholds or falsifies readings, and its lessee pays less.",
-    bound: "the highest credits, or all hourly rent",
+    move: "An operator withholds or falsifies readings, so that its lessee pays less on-chain, and keeps the revenue.",
+    bound: "the gap, and what a sale brings less than book value",
     reason: "only the operator's hosts measure",
-    shownBy: [
-      [FACILITY_RISKS, "if the GPUs are 94.9 % available"],
-      [FACILITY_RISKS, "whose service credits can cost most"],
+    shownBy: [[AGENT_LIMITS, "the lenders of a loan with a gap lose if its operator meters no hour"]],
+    sparedBy: [
+      [AGENT, "leaves service credits to a borrower"],
+      [CLOCKS, "has no gap, and loses nothing"],
+      [SPARED, "invoices a listed lease without credits in full"],
     ],
-    sparedBy: [[SPARED, "invoices a listed lease without credits in full"]],
-  },
-  7: {
-    place: "Sales.buy",
-    move: "A long halt of telemetry stops the invoices, and the deal is enforced although its rent is prepaid. The halt's end does not undo that, and the lot's buyer collects the rent that is not invoiced yet.",
-    bound: "the lot's worth with all its unpaid and remaining rent, less the sale's price",
-    reason: "counting that escrow lets an operator delay enforcement indefinitely",
-    shownBy: [["findings/facility/rentOfAHalt", "whose meters are missing for seven months"]],
-    sparedBy: [[SPARED, "through seven months without meters"]],
   },
   8: {
     place: "Telemetry.resolve",
@@ -136,39 +147,46 @@ export const ISSUE_DETAILS: Readonly<Record<number, IssueDetails>> = {
   },
   15: {
     place: "Enforcement.redemptionAssets",
-    move: "The sponsor lowers the call price by a staged breach, or waits until a rating expires.",
+    move: "The factory accepts any table of call prices. Under a low one, the sponsor lowers the price by a staged breach, or waits until a rating expires.",
     bound: "the equity's profit beyond the deal's table of call prices, and the fees due",
-    reason: "that table is optional",
+    reason:
+      "a table is an agreed price, and the issuer's tools refuse a low one unless the prospectus leads with its yield to worst",
     shownBy: [
       ["findings/facility/yieldToWorst", "is what a sponsor can really leave the equity"],
       ["findings/facility/breachBeforePayoff", "makes the payoff cheaper"],
     ],
     sparedBy: [
+      [AGENT, "calls a purchase only at its table"],
       [SPARED, "refuses the payoff of a purchase that has no call date"],
       [SPARED, "pays a called loan's lenders in full"],
     ],
   },
   16: {
-    place: "Facilities.createWithTerms",
-    move: "The operator stages a breach, so that rent repays the equity's principal and frees the lots. With `create`, the equity's holder also gets a sale's surplus. A guarded deployment closes both functions.",
+    place: "Raise._requireAsListed",
+    move: "Such a loan draws on any operator's lot. That operator stages a breach, so that rent repays the borrower's equity and frees the lot. The tools create no such loan, and a guarded deployment admits none.",
     bound: "the lots' worth",
-    reason: "a deal that declares its owner avoids it",
-    shownBy: [["findings/facility/ownerNotDeclared", "declares no owner of its hardware"]],
-    sparedBy: [["findings/facility/breachFreesTheLot", "a breach on paper gave the operator"]],
+    reason: "listing the lots avoids it",
+    shownBy: [["findings/facility/borrowerIsNotTheOperator", "a loan that lists no lots"]],
+    sparedBy: [
+      [AGENT, "lends on no listed lot that the borrower does not operate"],
+      ["findings/facility/breachFreesTheLot", "a breach on paper gave the operator"],
+    ],
   },
   17: {
-    place: "Payments.collectWaiting",
-    move: "The token's issuer blocklists `Leases` while a facility has money there, however little. No date runs, so no payment is ever missed.",
+    place: "Payments._collect",
+    move: "The issuer of a token that refuses a transfer of zero blocklists `Leases` while a facility has money there. No date runs, so no payment is ever missed.",
     bound: "the facility's cash and its enforcement, while the blocklisting lasts",
-    reason: "no remedy has been read yet",
-    shownBy: [["findings/facility/blocklistedLeases", "leases that their token blocklists"]],
+    reason:
+      "only that transfer shows that the facility itself can use the token, and USDC and Ethereum's USDT accept it",
+    shownBy: [[BLOCKLISTED, "if the token refuses a transfer of zero"]],
+    sparedBy: [[AGENT, "runs its dates, enforces and closes while the leases are blocklisted"]],
   },
   18: {
     place: "Sales.buy",
-    move: "In enforcement, any bidder buys just before the borrower's payment, which is not returned.",
-    bound: "the lot and that payment",
-    reason: "a multisig's batch avoids it",
-    shownBy: [["findings/facility/lotOnAuction", "a custodian is warned that it pays the loan off"]],
+    move: "In enforcement, any bidder buys one of a pool's lots just before the borrower's payoff. Any loan's payoff also waits while a payment date is due.",
+    bound: "that lot's worth, less its price",
+    reason: "an auction must stay open until the debt is paid",
+    shownBy: [[AGENT_LIMITS, "a bid just before the payoff takes one of a pool's lots"]],
   },
   19: {
     place: "Raise._draw",
@@ -284,5 +302,29 @@ export const ISSUE_DETAILS: Readonly<Record<number, IssueDetails>> = {
       ["findings/compute/forwardComplaint", "a complaint about auctioned hours"],
       ["findings/compute/absentBuyer", "an absent buyer who is locked out"],
     ],
+  },
+  35: {
+    place: "Sales.offerLot",
+    move: "A dishonest agent offers a lot whose listed lease is over, and a friend's purchase ends the later lease. The administrator fails to cancel the call, which the agent may have scheduled long before its cause.",
+    bound: "the later lease's rent, and the lot's worth less its price",
+    reason: "a sham lease would otherwise block the sale of an idle lot",
+    shownBy: [
+      [AGENT_LIMITS, "a dishonest agent sells a lot that was let again"],
+      [CLOCKS, "calls that were scheduled long before their cause"],
+    ],
+  },
+  36: {
+    place: "Sales.offerLot",
+    move: "The agent can neither raise a price nor withdraw an offer, and a price goes on falling during the agent's seven days.",
+    bound: "the fall until its next call",
+    reason: "a standstill bridges that wait",
+    shownBy: [[CLOCKS, "a hold that is scheduled at an auction's end"]],
+  },
+  37: {
+    place: "Payments.collectWaiting",
+    move: "The token's issuer blocklists `Leases`, so no lessee can pay. The dates run without rent, and the deal is enforced unless the agent grants a standstill.",
+    bound: "the remaining rent, and the lot's worth less its price",
+    reason: "the dates and the enforcement would otherwise wait for ever",
+    shownBy: [[BLOCKLISTED, "get a deal enforced whose lessee is willing to pay"]],
   },
 };

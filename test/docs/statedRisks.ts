@@ -26,7 +26,10 @@ export const STATED_RISKS: Record<string, TestName[]> = {
     ["server/signing/applicationHash", "is believed under its id at the first reading"],
     ["server/signing/strangersDebts", "is paid by its number alone"],
   ],
-  "docs/rules/deal.md#8-limits": [["findings/facility/unpaidFeeAndPausedDraws", "small losses that stay"]],
+  "docs/rules/deal.md#8-limits": [
+    ["findings/facility/unpaidFeeAndPausedDraws", "small losses that stay"],
+    ["findings/facility/borrowerCannotStopTheSale", "the fee that is due stays a risk"],
+  ],
   "docs/rules/telemetry.md#10-limits": [["findings/telemetry/haltingSigners", "for their last unrecorded day"]],
   "docs/guide/sponsor.md#draw": [
     ["findings/facility/priceOfADraw", "stays a risk: at 165 yen"],

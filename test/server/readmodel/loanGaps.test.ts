@@ -17,7 +17,7 @@ describe("the high known issues of a loan on the chain", () => {
   let program: Program;
 
   const start = async (isFitToIssue: boolean) => {
-    world = await startWorld({ isFitToIssue });
+    world = await startWorld({ isFitToIssue, isListed: isFitToIssue });
     program = await startRunning({ ...world, cast: { ...world.cast, oracles: [] } }, join(world.folder, "program"));
   };
   afterEach(async () => {
