@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect } from "chai";
-import { id, type ContractTransactionResponse, type Wallet } from "ethers";
+import { id, type Wallet } from "ethers";
 
 import { apiAt } from "../../server/base/apiClient.ts";
 import type { Program } from "../../server/local.ts";
@@ -92,11 +92,10 @@ describe("what a facility lists", function () {
     const [terms, raiseUntilAt] = [facilityTermsOf(deal, []), calendarOf(deal).fundedAt];
     const parties = { sponsor: sponsor.address, borrower: equity.address };
     const data = creationOf({ deal, terms, addresses, raiseUntilAt, listings, ...parties });
-    const signer = admin.connect(world.provider);
-    return openFacility(
-      as(admin),
-      signer.sendTransaction({ to: addresses.facilities, data }) as Promise<ContractTransactionResponse>,
-    );
+    const contracts = as(admin);
+    const { args } = contracts.facilities.interface.parseTransaction({ data })!;
+    const create = contracts.facilities.createWithOwnership;
+    return openFacility(contracts, create(...(args.toArray(true) as Parameters<typeof create>)));
   };
 
   const register = async (commissionedAt = START_AT - 3 * DAY_SEC) => {

@@ -1,7 +1,6 @@
 import type { Interface } from "ethers";
 
 import type { DealTermsStructOutput, SettingsStructOutput } from "../../../types/facility/Facilities.ts";
-import { inTurn } from "../../chain/events.ts";
 import { E7_A_BPS } from "../../model/dates.ts";
 import {
   demandNoRefusal,
@@ -21,6 +20,7 @@ import { INTERFACES } from "../../protocol/contracts.ts";
 import { convertedAssets, DOLLAR, listingOf, rateRayOf } from "../../protocol/currencies.ts";
 import { jsonFields } from "../../protocol/eventJson.ts";
 import { MAX_LISTED_COUNTS, type Listing } from "../../protocol/financing/listing.ts";
+import { readInPages } from "../../protocol/pages.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { BPS } from "../../protocol/units.ts";
 import { chainTimeAt, type ActionContext } from "../action.ts";
@@ -95,8 +95,8 @@ export async function readOffer(chain: Chain, data: string, deal?: Deal): Promis
     terms,
     isLoan: borrower !== undefined,
     fundedAt,
-    lots: await inTurn(listings, (listing) => readOfferedLot(chain, listing, { asset, fundedAt, nowAt }, deal)),
-    indexBps: await inTurn(terms.classes, async ({ floating }) => {
+    lots: await readInPages(listings, (listing) => readOfferedLot(chain, listing, { asset, fundedAt, nowAt }, deal)),
+    indexBps: await readInPages(terms.classes, async ({ floating }) => {
       if (floating === undefined) return 0n;
       const { rateE7 } = await contracts.referenceRates!.rateBefore(floating.indexId, nowAt + 1n);
       return min(max(rateE7 / E7_A_BPS, floating.floorBps), floating.capBps);
@@ -121,7 +121,7 @@ async function judgeListings(
       }),
     ];
   if (borrower === undefined) {
-    const names = await inTurn(listings, async ({ lotId, leaseId }) =>
+    const names = await readInPages(listings, async ({ lotId, leaseId }) =>
       leaseId !== 0n && (await contracts.leases.standing(leaseId)).creditBps === 0n ? [] : [`lot ${lotId}`],
     );
     return names.flat().length === 0 ? [] : [refuseLooseRent(names.flat())];

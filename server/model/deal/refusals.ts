@@ -3,6 +3,7 @@ import { findLowestPrice } from "../call/dealTable.ts";
 import { yieldToWorstOf } from "../call/dealWorst.ts";
 import { amountOf, type Deal } from "../dealFile.ts";
 import { judgeDebt } from "../debtLimits.ts";
+import { MAX_RATIO_BPS } from "./fields.ts";
 import { percent } from "./figureTexts.ts";
 import { makeOffer } from "./gap.ts";
 import { DECLARE_OWNER } from "./ownership.ts";
@@ -94,8 +95,7 @@ function judgeTable(deal: Deal): Refusal[] {
     ];
   const low = findLowestPrice(deal);
   if (low === undefined) return deal.acceptedYieldToWorstBps === undefined ? [] : [refuseNeedlessYield()];
-  // A stake that comes back as nothing has no rate.
-  const worstBps = Math.max(-10_000, Math.floor((yieldToWorstOf(deal)!.yield ?? -1) * 10_000));
+  const worstBps = Math.min(MAX_RATIO_BPS, Math.max(-10_000, Math.floor(yieldToWorstOf(deal)!.yield * 10_000)));
   const acceptedBps = deal.acceptedYieldToWorstBps;
   if (acceptedBps !== undefined && acceptedBps <= worstBps) return [];
   const [has, wanted, worst] = [percent(low.has), percent(low.wanted), percent(worstBps)];

@@ -139,7 +139,10 @@ describe("the loan on a leased lot", () => {
     const { lease } = lotWith({ exit: { ...EXIT, minPeriodCount: 36 } });
     expect(largestLoan({ ...uncut, lease, isRated: true }).principalAssets).to.equal(196_000n * USD);
     // After a year the lot counts for 280,000 × 62.5 % × 80 % = 140,000, which also has to cover accrued interest.
-    expect(largestLoan(leased).dates[10]!.owedAssets).to.be.within(135_000n * USD, 139_000n * USD);
+    expect(largestLoan({ ...leased, lease, isRated: true }).dates[10]!.owedAssets).to.be.within(
+      135_000n * USD,
+      139_000n * USD,
+    );
   });
 
   it("is the largest without a gap, if its lessee is unrated", () => {

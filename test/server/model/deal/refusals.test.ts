@@ -164,7 +164,7 @@ describe("An accepted risk", () => {
     const low = { ...callable, callPricesBps: [0] };
     const worst = /"acceptedYieldToWorst": "([-\d.]+)%"/.exec(tell(low))![1]!;
     const worstBps = Math.round(100 * Number(worst));
-    expect(worstBps).to.be.closeTo(10_000 * reviewOf(low).yieldToWorst!.yield!, 1);
+    expect(worstBps).to.be.closeTo(10_000 * reviewOf(low).yieldToWorst!.yield, 1);
     const accepting = (file: object, bps: number) => ({ ...file, acceptedYieldToWorstBps: bps });
     expect(listCodes(accepting(low, worstBps))).to.deep.equal([]);
     expect(reviewOf(accepting(low, worstBps)).acceptedRisks![0]!.en).to.contain(`as low as ${worst}%`);
