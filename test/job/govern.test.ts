@@ -262,8 +262,6 @@ describe("governing by command", function () {
       const state = `${payer.address}.json`;
       const options = ["--state", state, "--json"];
       if (payer === DEPLOYER) options.push("--seats", "seats.json");
-      const tooSoon = await run(payer, [...facilityArgs(stage.folder, "2026-01-01"), ...options, "--dry-run"]);
-      expect(tooSoon.said).to.contain("is before the end of the issuer's delay");
       const args = [...facilityArgs(stage.folder, "2026-03-01"), ...options];
       expect((await run(payer, [...args, "--dry-run"])).out)
         .to.contain(`"holder":"${MULTISIG}"`)

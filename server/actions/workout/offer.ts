@@ -76,7 +76,7 @@ const WORDS = {
   ends: (at: bigint) =>
     sentence(
       "The auction lasts until about {0}. Anyone can then start another, which can fall further. To prevent that, schedule your next offer more than seven days before.",
-      "オークションは{0}頃まで続きます。その後は誰でも次のオークションを開始でき、価格がさらに下がることがあります。防ぐには、その7日以上前に次の売出しを予告してください。",
+      "オークションは{0}頃まで続きます。その後は誰でも次のオークションを開始でき、価格がさらに下がることがあります。防ぐには、その7日以上前に次の売出しを予約してください。",
       time(at),
     ),
   unlisted: (leaseId: bigint) => ({
@@ -140,7 +140,7 @@ export const OFFERING: AgentVerb<Offer> = {
     const least = code === "Facility_WrongPrice" && figureText(exact(BigInt(facts["neededAssets"]!), unit));
     demand(least === false, "Workout_FloorTooLow", {
       en: `The floor of lot ${lotId} must be at least ${least} today. Schedule an offer with at least that; a later one can go lower.`,
-      ja: `ロット${lotId}の下限価格は、本日時点で${least}以上でなければなりません。それ以上の額で予告してください。次回の売出しでさらに下げられます。`,
+      ja: `ロット${lotId}の下限価格は、本日時点で${least}以上でなければなりません。それ以上の額で予約してください。次回の売出しでさらに下げられます。`,
     });
     demand(code !== "Facility_WrongState", "Workout_NotOffered", {
       en: `The agent offers a lot only in enforcement, or from a purchase that is running. Check the state of the facility of lot ${lotId}.`,

@@ -56,7 +56,7 @@ export interface AgentVerb<Made extends AgentCall> {
 const when = (at: bigint) => figureText(time(at));
 
 const WORDS = {
-  schedule: ({ en, ja }: Text) => ({ en: `Schedule: ${en}`, ja: `予告：${ja}` }),
+  schedule: ({ en, ja }: Text) => ({ en: `Schedule: ${en}`, ja: `予約：${ja}` }),
   endStandstill: { en: "End a standstill first", ja: "先にスタンドスティルを終了する" },
   from: { en: "Can be executed from", ja: "実行可能になる日時" },
   until: { en: "Can be executed until", ja: "実行の期限" },
@@ -115,7 +115,7 @@ export async function findScheduled<Made extends AgentCall>(
 export function demandSameFigure(isSame: boolean, { proposalId }: OpenProposal, scheduled: Text, flags: string): void {
   demand(isSame, "Workout_OtherScheduled", {
     en: `You have scheduled this call ${scheduled.en}, and only that can be executed. Run the command ${flags}, or withdraw the call with "rackbond staff cancel --proposal ${proposalId}" and schedule another.`,
-    ja: `この呼び出しは${scheduled.ja}予告済みで、その内容でのみ実行できます。「対応一覧」から実行するか、取り下げてから予告し直してください。`,
+    ja: `この呼び出しは${scheduled.ja}予約済みで、その内容でのみ実行できます。「対応一覧」から実行するか、取り下げてから予約し直してください。`,
   });
 }
 
@@ -162,7 +162,7 @@ export async function planExecution<Made extends AgentCall>(
   const untilAt = readyAt + BigInt(OPEN_SEC);
   demand(readyAt <= occasion.nowAt, "Workout_TooEarly", {
     en: `This call is scheduled already. Run the command again between ${when(readyAt)} and ${when(untilAt)}, or withdraw the call with "rackbond staff cancel --proposal ${proposalId}".`,
-    ja: `この呼び出しは予告済みです。${when(readyAt)}から${when(untilAt)}までの間に実行するか、「対応一覧」から取り下げてください。`,
+    ja: `この呼び出しは予約済みです。${when(readyAt)}から${when(untilAt)}までの間に実行するか、「対応一覧」から取り下げてください。`,
   });
   const isHeldBack = await demandAccepted(context, verb, occasion);
   demand(!isHeldBack || endsStandstill, "Workout_InStandstill", {
@@ -199,7 +199,8 @@ async function readOccasion<Made extends AgentCall>(context: ActionContext, faci
 
 /** The facility's answer to a call today, as if its delay were over. Refuses if the node cannot tell. */
 export async function askFacility({ provider, contracts, account }: ActionContext, facility: string, call: AgentCall) {
-  const ethCall = (params: unknown[]) => (provider as JsonRpcApiProvider).send("eth_call", params);
+  const node = provider as typeof provider & Pick<JsonRpcApiProvider, "send">;
+  const ethCall = (params: unknown[]) => node.send("eth_call", params);
   const verdict = await tryAgentCall({ contracts, ethCall }, { proposer: account, ...encodeAgentCall(facility, call) });
   demandTried(verdict.kind !== "Unknown");
   return verdict;
