@@ -6,6 +6,8 @@ import {IMarkets} from "../../contracts/credit/IMarkets.sol";
 
 /// @title The cheat codes that the Solidity tests use, at the address where the test runner provides them.
 interface Vm {
+    function getBlockTimestamp() external view returns (uint256);
+
     function warp(uint256 newTimestamp) external;
     function chainId(uint256 newChainId) external;
     function prank(address msgSender) external;

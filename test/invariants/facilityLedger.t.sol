@@ -13,11 +13,13 @@ import {
     ClassTerms,
     Covenants,
     DealTerms,
+    DebtTerms,
     FeeTerms,
     Settings,
     State,
     Trigger
 } from "../../contracts/facility/IFacility.sol";
+import {Links} from "../../contracts/facility/ISetup.sol";
 import {Step, StepKind} from "../../contracts/facility/Waterfall.sol";
 import {ILeases} from "../../contracts/lease/ILeases.sol";
 import {MockCoin} from "../../contracts/mocks/MockCoin.sol";
@@ -27,10 +29,14 @@ import {IRegistry} from "../../contracts/registry/IRegistry.sol";
 import {LotId} from "../../contracts/units.sol";
 import {vm} from "./Vm.sol";
 
-/// @title A gate that lets everyone through, and a factory that nobody paused.
+/// @title A gate and an access manager that let everyone through, and a factory that nobody paused.
 contract OpenGate is IGate {
     function isPaused() external pure returns (bool) {
         return false;
+    }
+
+    function canCall(address, address, bytes4) external pure returns (bool, uint32) {
+        return (true, 0);
     }
 
     function passage(address, address, address) external pure returns (bool, bool, uint256, uint256) {
@@ -74,8 +80,8 @@ contract FacilityPlayer {
     uint256 public breachedCount;
     State public worstState; // the furthest state past CashTrap so far: there is no way back from it
 
-    /// @param isLoan Whether the facility is a loan to the last holder, or has neither terms nor a borrower.
-    constructor(bool isLoan) {
+    /// @dev The facility is a loan to the last holder.
+    constructor() {
         vm.warp(1_800_000_000);
         facility = Facility(Clones.clone(address(new Facility())));
         address implementation = address(new ClassToken());
@@ -86,10 +92,7 @@ contract FacilityPlayer {
             tokens[i] = ClassToken(clones[i]);
             tokens[i].initialize("Class", "C", address(asset), address(this));
         }
-        Settings memory settings = _settings(gate);
-        vm.prank(address(gate));
-        facility.initialize(settings, clones, address(this));
-        if (isLoan) _makeLoan(address(gate));
+        _initialize(gate, clones);
         asset.mint(address(this), 1e30);
         asset.approve(address(rent), type(uint256).max);
         for (uint256 i = 0; i < 3; ++i) {
@@ -178,12 +181,14 @@ contract FacilityPlayer {
         facility.draw(LOT, 600_000 * UNIT + 1);
     }
 
-    function _makeLoan(address factory) private {
+    function _initialize(OpenGate gate, address[] memory classTokens) private {
+        Settings memory settings = _settings(gate);
         DealTerms memory terms;
-        vm.prank(factory);
-        facility.setTerms(terms);
-        vm.prank(factory);
-        facility.setOwnership(holders[2]);
+        DebtTerms memory debtTerms;
+        Links memory links;
+        (links.authority, links.borrower, links.classTokens) = (address(gate), holders[2], classTokens);
+        vm.prank(address(gate));
+        facility.initialize(settings, terms, debtTerms, links);
     }
 
     function _settings(IGate gate) private view returns (Settings memory settings) {
@@ -201,7 +206,7 @@ contract FacilityPlayer {
         settings.reserveTargetAssets = 20_000 * UNIT;
         settings.initialReserveAssets = 10_000 * UNIT;
         settings.covenants = Covenants(13_500, 12_500, 3, 9000, 0, 60 days, 5 days, new bytes2[](0));
-        settings.auction = AuctionTerms(10_000, 5_000, 7 days);
+        settings.auction = AuctionTerms(10_000, 5_000, 30 days);
         settings.classes = new ClassSettings[](3);
         for (uint256 i = 0; i < 3; ++i) {
             ClassTerms memory terms;
@@ -233,7 +238,7 @@ contract FacilityInvariants {
     FacilityPlayer public player;
 
     function setUp() external {
-        player = new FacilityPlayer(true);
+        player = new FacilityPlayer();
     }
 
     function targetContracts() external view returns (address[] memory targets) {
@@ -299,7 +304,7 @@ contract FacilityInvariants {
 
     /// @dev The player's steps succeed, so the invariants do not hold merely because calls revert.
     function test_thePlayerGetsThrough() external {
-        assert(player.facility().paysSurplus() && player.facility().borrower() == player.holders(2));
+        assert(player.facility().borrower() == player.holders(2));
         for (uint256 i = 0; i < 26; ++i) {
             player.payRent(70_000e6);
             player.donate(17);

@@ -2,19 +2,17 @@
 pragma solidity 0.8.37;
 
 import {State} from "../../contracts/facility/IFacility.sol";
-import {LeaseId, LotId} from "../../contracts/units.sol";
+import {LotId} from "../../contracts/units.sol";
 import {FacilityPlayer} from "./facilityLedger.t.sol";
 import {vm} from "./Vm.sol";
 
-/// @title Plays a facility's lots as well: lessees and bidders buy them, dates are late, and the facility closes.
+/// @title Plays a facility's lots as well: the agent offers them, bidders buy them, dates are late, and the facility closes.
 contract LotPlayer is FacilityPlayer {
     uint256 public pricesAssets;
-    // The number of dates run by which the senior classes must be repaid; 0 until the last lot is bought.
-    uint256 public repaidByCount;
     bool public hasFallen; // an offer fell with time outside enforcement
     bool public hasJumped; // a lot was for sale below its start price when enforcement began
-
-    constructor(bool isLoan) FacilityPlayer(isLoan) {}
+    bool public hasDropped; // a new auction started below the price of the last
+    bool public hasOverrun; // a new auction fell below both the book value and the part of its start that it must keep
 
     function wait(uint8 dayCount) external {
         uint256[2] memory beforeAssets = [_offerAssets(0), _offerAssets(1)];
@@ -25,27 +23,6 @@ contract LotPlayer is FacilityPlayer {
 
     function revalue(uint8 lot, uint64 assets) external {
         appraisal.setLotAssets(_lotOf(lot), 0, assets % 1e12);
-    }
-
-    /// @dev A lessee buys a lot for its release price, which reaches the facility at once. A loan has none.
-    function purchase(uint8 lot) external {
-        LotId lotId = _lotOf(lot);
-        if (!_isLeft(lotId)) return;
-        uint256 assets = facility.releaseAssets(lotId, address(asset));
-        if (assets == type(uint256).max) return;
-        LeaseId leaseId = LeaseId.wrap(LotId.unwrap(lotId));
-        rent.setLease(lotId, leaseId, address(facility));
-        rent.setPurchaser(leaseId, address(this));
-        rent.payPrice(asset, address(facility), assets);
-        pricesAssets += assets;
-        if (_isLeft(_lotOf(0)) || _isLeft(_lotOf(1))) return;
-        uint256 paymentIndex = facility.paymentCount();
-        while (facility.paymentAt(paymentIndex) / 1 days < block.timestamp / 1 days) ++paymentIndex;
-        repaidByCount = paymentIndex + 1;
-    }
-
-    function handOver(uint8 lot) external {
-        try facility.completePurchase(_lotOf(lot)) {} catch {}
     }
 
     /// @dev Pays a termination fee.
@@ -60,8 +37,22 @@ contract LotPlayer is FacilityPlayer {
         } catch {}
     }
 
+    function accelerate() external noted {
+        try facility.accelerate() {} catch {}
+    }
+
     function offer(uint8 lot) external {
-        try facility.startAuction(_lotOf(lot)) {} catch {}
+        uint256 beforeAssets = _offerAssets(lot);
+        try facility.startAuction(_lotOf(lot)) {
+            _checkStart(lot, beforeAssets, 8000);
+        } catch {}
+    }
+
+    function offerAsAgent(uint8 lot, uint64 floorAssets) external {
+        uint256 beforeAssets = _offerAssets(lot);
+        try facility.offerLot(_lotOf(lot), floorAssets % 6e11) {
+            _checkStart(lot, beforeAssets, 5000);
+        } catch {}
     }
 
     function bid(uint8 lot) external {
@@ -86,8 +77,17 @@ contract LotPlayer is FacilityPlayer {
         return LotId.wrap(1 + (lot % 2));
     }
 
-    function _isLeft(LotId lotId) private view returns (bool) {
-        return facility.isPledged(lotId) && rent.purchaserOf(rent.leaseOf(lotId)) == address(0);
+    /// @dev Compares the auction that has just started with the price before it, and looks ahead to its floor.
+    function _checkStart(uint8 lot, uint256 beforeAssets, uint256 keptBps) private {
+        (uint256 startAssets, uint256 startedAt) = (_offerAssets(lot), vm.getBlockTimestamp());
+        hasDropped = hasDropped || startAssets < beforeAssets;
+        if (facility.state() != State.Enforcement) return;
+        vm.prank(address(facility));
+        uint256 bookAssets = appraisal.bookAssets(_lotOf(lot));
+        vm.warp(startedAt + 30 days);
+        uint256 floorAssets = _offerAssets(lot);
+        vm.warp(startedAt);
+        hasOverrun = hasOverrun || (floorAssets < bookAssets && floorAssets < (startAssets * keptBps) / 10_000);
     }
 
     /// @dev The price at which a lot is offered; 0 if it is not.
@@ -100,9 +100,13 @@ contract LotPlayer is FacilityPlayer {
     }
 }
 
-/// @title The rules that hold for a facility's lots, and for its money to the end and after it.
-abstract contract LotInvariants {
+/// @title The rules that hold for a loan's lots, and for its money to the end and after it.
+contract LotInvariants {
     LotPlayer public player;
+
+    function setUp() external {
+        player = new LotPlayer();
+    }
 
     function targetContracts() external view returns (address[] memory targets) {
         targets = new address[](1);
@@ -111,6 +115,18 @@ abstract contract LotInvariants {
 
     function invariant_aPriceFallsWithTimeOnlyInEnforcement() public view {
         assert(!player.hasFallen() && !player.hasJumped());
+    }
+
+    function invariant_noAuctionStartsLowerOrFallsFurtherThanItMay() public view {
+        assert(!player.hasDropped() && !player.hasOverrun());
+    }
+
+    /// @dev No lease is listed, so no option may take a lot.
+    function invariant_noLesseeCanBuyALot() public view {
+        for (uint64 i = 1; i <= 2; ++i) {
+            if (!player.facility().isPledged(LotId.wrap(i))) continue;
+            assert(player.facility().releaseAssets(LotId.wrap(i), address(player.asset())) == type(uint256).max);
+        }
     }
 
     /// @dev Every unit is in the ledger, paid out, or waits in the leases. A closed facility keeps none for itself.
@@ -131,23 +147,12 @@ abstract contract LotInvariants {
         assert(player.facility().auctionPriceAssets(LotId.wrap(1)) == 500_000e6);
         player.enforce(2);
         assert(player.facility().state() == State.Enforcement);
-        player.offer(0);
-        player.wait(7);
+        player.offerAsAgent(0, 250_000e6);
+        player.wait(30);
         player.bid(0);
         assert(player.pricesAssets() == 700_000e6);
         invariant_aPriceFallsWithTimeOnlyInEnforcement();
-    }
-}
-
-/// @title Those rules in a loan, which is what a guarded deployment permits.
-contract LoanLotInvariants is LotInvariants {
-    function setUp() external {
-        player = new LotPlayer(true);
-    }
-
-    /// @dev No lease is listed, so no option may take a lot.
-    function invariant_noLesseeBuysALot() public view {
-        for (uint64 i = 1; i <= 2; ++i) assert(player.rent().purchaserOf(LeaseId.wrap(i)) == address(0));
+        invariant_noAuctionStartsLowerOrFallsFurtherThanItMay();
     }
 
     function test_thePlayerSellsBothLotsAndCloses() external {
@@ -162,37 +167,6 @@ contract LoanLotInvariants is LotInvariants {
             player.wait(7);
             player.bid(i);
         }
-        player.close();
-        assert(player.facility().state() == State.Closed);
-        player.payRent(70_000e6);
-        player.donate(17);
-        invariant_everyUnitReachesAClassOrAFeePayee();
-    }
-}
-
-/// @title Those rules in a facility without terms, where any lessee may buy its lot for the release price.
-contract ReleasedLotInvariants is LotInvariants {
-    function setUp() external {
-        player = new LotPlayer(false);
-    }
-
-    function invariant_theDateThatUsesTheLastLotsPriceRepaysTheSeniors() public view {
-        if (player.repaidByCount() == 0 || player.facility().paymentCount() < player.repaidByCount()) return;
-        for (uint256 i = 0; i < 2; ++i) {
-            assert(player.facility().owedAssets(i) == 0 && player.tokens(i).lossPerShareRay() == 0);
-        }
-    }
-
-    function test_thePlayerBuysTheLastLotLateAndCloses() external {
-        player.wait(44);
-        for (uint8 i = 0; i < 2; ++i) player.revalue(i, 0);
-        for (uint8 i = 0; i < 2; ++i) player.purchase(i);
-        assert(player.repaidByCount() == 2);
-        player.distribute();
-        assert(player.facility().owedAssets(0) != 0);
-        player.distribute();
-        invariant_theDateThatUsesTheLastLotsPriceRepaysTheSeniors();
-        for (uint8 i = 0; i < 2; ++i) player.handOver(i);
         player.close();
         assert(player.facility().state() == State.Closed);
         player.payRent(70_000e6);

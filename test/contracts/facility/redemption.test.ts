@@ -265,7 +265,7 @@ describe("Facility: redemption by a new facility", () => {
     await expect(w.next.connect(w.sponsor).refinance(w.facility, draws)).to.emit(w.facility, "Redeemed");
     expect([await w.facility.lotCount(), await w.next.lotCount()]).to.deep.equal([0n, 2n]);
     for (const i of [A, B]) expect(await w.facility.owedAssets(i)).to.equal(0n);
-    await refused(w.facility.auctionPriceAssets(LOT_1), "Facility_NoAuction", LOT_1);
+    await expect(w.facility.auctionPriceAssets(LOT_1)).to.be.revertedWithCustomError(w.facility, "Facility_NoAuction");
   });
 
   describe("what is refused", () => {
