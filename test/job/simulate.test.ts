@@ -22,6 +22,27 @@ const SCENARIOS = SCENARIO_NAMES.filter((name) => name !== "rates");
 /** The other scenarios run only with `--deep`. These two have a breach and its cure, a purchase, and enforcement. */
 const USUAL_SCENARIOS = ["default", "outage"] as const;
 
+/** Its reserve pays the interest for long, and its lot loses value so fast that one offer does not meet the bid. */
+const IDLE_PURCHASE = {
+  name: "idle",
+  ownership: "purchase",
+  start: "2028-01-01",
+  termMonths: 10,
+  lots: [
+    {
+      name: "one",
+      model: "H200",
+      gpus: 8,
+      country: "US",
+      cost: "1m",
+      residualBps: [10_000, 3_000],
+      lease: { rent: "120k" },
+    },
+  ],
+  classes: [{ principal: "800k", coupon: "8%", amortisation: "bullet" }],
+  reserveMonths: 6,
+};
+
 const sum = (amounts: readonly string[]) => amounts.reduce((total, units) => total + BigInt(units), 0n);
 
 /** Compares each class's loss in a run of the contracts with the report's, to 0.05 % of what the class paid in. */
@@ -117,6 +138,17 @@ describe("npm run simulate", function () {
       });
     });
   }
+
+  it("has the agent sell a purchase's idle lot before any enforcement, with the losses that the report predicts", async () => {
+    const purchase = join(folder, "purchase.json");
+    writeFileSync(purchase, JSON.stringify(IDLE_PURCHASE));
+    const { code, stdout, stderr } = await run(["--deal", purchase, "--scenario", "default", "--json"]);
+    expect(code, stderr).to.equal(0);
+    const result = JSON.parse(stdout) as SimulationResult;
+    const story = result.periods.flatMap(({ events }) => events).join("\n");
+    expect(story.split("→ Enforcement")[0]).to.match(/the security agent offers one[^]*one is sold for/);
+    expectReportedLosses(purchase, result);
+  });
 
   if (IS_DEEP)
     it("gives the six classes of equipment-abs the losses that the credit report predicts for a default", async () => {

@@ -166,11 +166,9 @@ export function recompute(result: SimulationResult): Recomputed {
     const isAll = state === "EarlyAmortisation" || state === "Enforcement";
     const isLast = index >= DATES - 1 || a + b === 0n;
     const isTurbo = index >= TURBO_FROM;
-    // What a lessee paid for a lot is principal, senior first; B keeps its place behind A.
-    const sales = BigInt(collections) - rent;
-    const staysA = over(min(a, left), sales);
-    const placeB = index >= DATES - 1 ? 0n : min(b, ceilDiv(B_TARGET * staysA, A_TARGET));
-    const staysB = over(placeB, over(sales, min(a, left)));
+    // B keeps its place behind A. A lessee buys only when the rent has repaid both, so no price prepays them.
+    const staysA = min(a, left);
+    const staysB = index >= DATES - 1 ? 0n : min(b, ceilDiv(B_TARGET * staysA, A_TARGET));
     const fees: Due[] = [
       ["Fee", "trustee", min(due.trustee, TRUSTEE_CAP)],
       ["Fee", "servicer", min(due.servicer, SERVICER_CAP)],

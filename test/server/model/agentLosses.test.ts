@@ -61,7 +61,8 @@ describe("the security agent on a path", () => {
     const [start, low] = [open({ ownership: "loan" }), { paid: () => 0.5 }];
     const { EarlyAmortisation, accelerated, Enforcement } = listDays(start, low);
     expect([accelerated, Enforcement]).to.deep.equal([EarlyAmortisation! + 30, accelerated]);
-    expect(listDays(openWithoutAgent(start), low)).not.to.have.property("Enforcement");
+    // Without it, the lenders wait until principal is half a year behind.
+    expect(listDays(openWithoutAgent(start), low).Enforcement).to.be.above(accelerated! + 365);
   });
 
   it("keeps an enforced lot until its lease ends, unless the listed rent is less than the hardware loses", () => {
@@ -135,6 +136,6 @@ describe("the security agent in the portal's outcomes", () => {
     // Three dates give the first test, four more the cure period, and the next the call.
     expect(countDays("loan", false, 0.5)).to.be.closeTo(8 * 30.5 + 90, 32);
     expect(countDays("loan", false, 0.5, true)).to.be.above(1_000);
-    expect(countDays("loan", true, 0.5)).to.be.above(1_000);
+    expect(countDays("loan", true, 0.5)).to.be.above(countDays("loan", false, 0.5) + 365);
   });
 });
