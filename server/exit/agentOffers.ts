@@ -17,7 +17,8 @@ export function openOffers(exit: Exit, address: string): NonNullable<Watched["fi
     for (const log of await searchedLogs(exit, { address: deployment.addresses.authority, topics }))
       book.add(plainEvent(deployment.addresses, "authority", log)!);
     const [nowAt, lotCount] = [await timeOf(exit), Number(await contracts.facility(address).lotCount())];
-    const ethCall = (params: unknown[]) => (exit.provider as JsonRpcApiProvider).send("eth_call", params);
+    const node = exit.provider as Exit["provider"] & Pick<JsonRpcApiProvider, "send">;
+    const ethCall = (params: unknown[]) => node.send("eth_call", params);
     return await judgeScheduledCalls({ contracts, ethCall }, book.list(address, nowAt), nowAt, lotCount);
   };
   let judged: ReturnType<typeof read> | undefined;

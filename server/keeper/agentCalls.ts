@@ -1,4 +1,4 @@
-import type { JsonRpcApiProvider } from "ethers";
+import type { JsonRpcApiProvider, Provider } from "ethers";
 
 import { openCallBook, SCHEDULE_EVENTS, type PendingCall } from "../actions/due/pendingCalls.ts";
 import type { Contracts } from "../protocol/contracts.ts";
@@ -19,7 +19,7 @@ export type ReportCalls = (facility: string, turn: Turn) => Promise<(PendingCall
 export function openCallReports(contracts: Contracts, follower: Follower): ReportCalls {
   if (contracts.released !== undefined) return () => Promise.resolve([]);
   const follow = follower.follow({ names: ["authority"], events: SCHEDULE_EVENTS, open: openCallBook });
-  const node = contracts.leases.runner!.provider as JsonRpcApiProvider;
+  const node = contracts.leases.runner!.provider as Provider & Pick<JsonRpcApiProvider, "send">;
   const chain = { contracts, ethCall: (params: unknown[]) => node.send("eth_call", params) };
 
   return async (facility, { nowAt, defer }) => {

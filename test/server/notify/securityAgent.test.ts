@@ -11,7 +11,6 @@ import { answerOrRefusal, contractsAt, INTERFACES, send } from "../../../server/
 import { AGENT_ROLE_ID, ENFORCER_DELAY_SEC, ENFORCER_ROLE_ID } from "../../../server/protocol/roles.ts";
 import { judgeScheduledCall } from "../../../server/protocol/scheduledCalls.ts";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
-import type { Page } from "../../../server/schemas/api.ts";
 import type { LotAuction, ScheduledCall } from "../../../server/schemas/workout.ts";
 import { MockAppraisal__factory } from "../../../types/factories/mocks/MockAppraisal.sol/MockAppraisal__factory.ts";
 import { presentCredential } from "../../../world/seed.ts";
@@ -59,9 +58,9 @@ describe("notify: the security agent", () => {
     return await as(by).authority.hashOperation(by, address, data);
   };
   const cancel = (data: string, by = agent) => send(as(world.cast.admin).authority.cancel(by, address, data));
-  const listed = async <T>(list: string) => {
+  const listed = async <T>(list: string): Promise<T[]> => {
     await program.follow();
-    return (await getJson<Page<T>>(program, `/v1/facilities/${address}/${list}?limit=200`)).items;
+    return (await getJson<{ items: T[] }>(program, `/v1/facilities/${address}/${list}?limit=200`)).items;
   };
   const verdicts = async () =>
     (await listed<ScheduledCall>("scheduled-calls")).map((one) => one.refusalCode ?? one.verdict);
@@ -180,7 +179,7 @@ describe("notify: the security agent", () => {
       const stock = notices.find(({ task }) => task?.target === null)!;
       expect(stock.text).to.contain("41 more, of which 27 should be cancelled");
       expect(stock.task!.command).to.have.length(2 + 20);
-      const { items } = await getJson<Page<object>>(program, "/v1/access/operations?isOfAgent=false");
+      const { items } = await getJson<{ items: object[] }>(program, "/v1/access/operations?isOfAgent=false");
       expect(items).to.deep.equal([]);
     });
 
