@@ -36,7 +36,9 @@ export function sizeLoan(security: Security, makeSettings: (seniorAssets: bigint
 }
 
 function measureLoan({ costAssets, commissionedAt, drawnAt, startAt, rentAssets }: Security, settings: Settings): Gap {
-  const text = JSON.stringify(settings, (_, value: unknown) => (typeof value === "object" ? value : String(value)));
+  const text = JSON.stringify(settings, (_, value: unknown) =>
+    typeof value === "bigint" || typeof value === "number" ? String(value) : value,
+  );
   const terms = termsOf(JSON.parse(text) as SettingsJson);
   const senior = terms.classes[0]!;
   const firmAssets = (rentAssets * (BPS - DEAL.sla.map(({ creditBps }) => creditBps).reduce(max, 0n))) / BPS;
