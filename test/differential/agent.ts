@@ -130,7 +130,7 @@ const MODELLED = {
     const offer = enforcement.previewOffer(facility, nowAt, lotId, around);
     if (floorAssets + 1n === offer?.leastAssets) player.note("cannot go below the least floor");
     if (!enforcement.offerLot(facility, nowAt, lotId, floorAssets, around)) return false;
-    if (facility.lots.get(lotId)!.isEarly === true)
+    if (facility.lots.get(lotId)!.isEarly)
       player.note(player.leases.has(lotId) ? "offers a lot that was let again" : "offers an idle lot");
     if (floorAssets >= offer!.startAssets) player.note("holds a price");
     else player.note(floorAssets === offer!.leastAssets ? "sets the least floor" : "lowers a floor");
@@ -154,7 +154,7 @@ const MODELLED = {
 async function awaitLapse(player: FacilityPlayer, both: Both, lotId: string): Promise<void> {
   const { facility } = both;
   const { isEarly, startedAt } = facility.lots.get(lotId)!;
-  if (isEarly !== true) return;
+  if (!isEarly) return;
   player.nowAt = startedAt + facility.terms.auction.durationSec - 1n;
   for (let second = 0; second < 2; ++second) {
     const isOffered = enforcement.auctionPrice(facility, player.nowAt, lotId) !== undefined;

@@ -16,8 +16,10 @@ const seedsFrom = (first: number, count: number) => Array.from({ length: count }
  * each event that the test names as missing.
  */
 const CHOSEN_SEEDS = [...seedsFrom(1, 26), 32, 41, 43, 76, 79, 113, 125];
-/** So many histories show every event, whatever their seeds. */
-const COUNT_OF_ALL = 150;
+/** A deep run plays the first seeds, which show every event too. */
+const DEEP_COUNT = 150;
+/** So many histories show every event, whatever their seeds. The rarest happen in about one of a hundred. */
+const COUNT_OF_ALL = 1_000;
 /** The chain computes beside the model: two lanes keep two cores busy. */
 const LANE_COUNT = 2;
 
@@ -25,7 +27,7 @@ const LANE_COUNT = 2;
 function seedsToPlay(chosen: readonly number[]): readonly number[] {
   const { DIFFERENTIAL_HISTORIES: count, DIFFERENTIAL_SEED: first = 1, SUITE_DEEP: deep } = process.env;
   if (count !== undefined) return seedsFrom(Number(first), Number(count));
-  return deep === "true" ? seedsFrom(1, COUNT_OF_ALL) : chosen;
+  return deep === "true" ? seedsFrom(1, DEEP_COUNT) : chosen;
 }
 
 /** Plays the histories, and prints the seeds and what happened; the events named must be among it. */
@@ -60,7 +62,7 @@ export async function runHistories(
   const nameOf = (event: string) => (seeds === chosen ? event : event.replace(/ \(\w+ agent\)$/, ""));
   const seen = new Set(Object.keys(events).map(nameOf));
   const missing = [...new Set(expected.map(nameOf))].filter((event) => !seen.has(event));
-  const mustShowAll = seeds === chosen || seeds.length >= COUNT_OF_ALL;
+  const mustShowAll = process.env["DIFFERENTIAL_HISTORIES"] === undefined || seeds.length >= COUNT_OF_ALL;
   if (mustShowAll && missing.length > 0) throw new Error(`never happened: ${missing.join(", ")}`);
 }
 

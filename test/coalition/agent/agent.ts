@@ -63,7 +63,10 @@ export class Agent {
     if (this.character === "absent") return;
     const { facility } = this.mandate.auctions;
     const state = await facility.state();
-    if (state < PERFORMING || state > ENFORCEMENT) return this.plans.clear();
+    if (state < PERFORMING || state > ENFORCEMENT) {
+      this.plans.clear();
+      return;
+    }
     for (const plan of this.plans) await this.use(plan);
     for (const lotId of await this.mandate.listLots()) await this.review(lotId);
     if (this.mandate.auctions.isPurchase || state !== EARLY_AMORTISATION) return;
@@ -120,7 +123,8 @@ export class Agent {
       feat = "offers an idle lot";
     } else {
       const reviewAt = auction.startedAt + (isHonest || auction.offerCount > 0 ? REVIEW_SEC : 0);
-      if (this.core.clock.now() < reviewAt) return wake(reviewAt);
+      wake(reviewAt);
+      if (this.core.clock.now() < reviewAt) return;
       feat = !isHonest ? "sets the least floor" : auction.offerCount === 0 ? "holds a floor" : "lowers a floor";
     }
     if (!this.isFree("offerLot", lotId)) return;
@@ -137,14 +141,14 @@ export class Agent {
   }
 
   private isFree(verb: Verb, lotId: bigint): boolean {
-    return this.core.clock.now() >= (this.nextAt.get(verb + lotId) ?? 0);
+    return this.core.clock.now() >= (this.nextAt.get(`${verb} ${lotId}`) ?? 0);
   }
 
   /** Schedules a call once for each list of arguments. The first that the facility accepts ends the others. */
   private async announce(verb: Verb, lotId: bigint, feat: Feat, lists: readonly unknown[][]): Promise<boolean> {
     if (!this.isFree(verb, lotId)) return false;
     const dueAt = this.core.clock.now() + NOTICE_SEC;
-    this.nextAt.set(verb + lotId, dueAt + RETRY_SEC);
+    this.nextAt.set(`${verb} ${lotId}`, dueAt + RETRY_SEC);
     const calls = lists.map((args) => this.encode(verb, args));
     if (this.character === "dishonest") for (const call of calls) await this.office.hurry(call);
     for (const call of calls)
@@ -168,7 +172,7 @@ export class Agent {
     if (nowAt >= notice.dueAt + EXPIRY_SEC || !(await this.make(plan))) return;
     mandate.note(isLet ? "offers a lot that was let again" : plan.feat);
     for (const other of this.plans) if (other.verb === verb && other.lotId === lotId) this.plans.delete(other);
-    this.nextAt.delete(verb + lotId);
+    this.nextAt.delete(`${verb} ${lotId}`);
     if (this.character === "honest") return;
     await office.send(notice);
     // The facility has accepted the call, so only the notice stood in its way before.

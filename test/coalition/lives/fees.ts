@@ -24,13 +24,17 @@ export async function tryClose(life: Life): Promise<void> {
   const isFrozen = life.stops.has("leases") && (await readFrozenAssets()) > 0n;
   const reason = await facility.close.staticCall().then(
     () => undefined,
-    (error: unknown) => refused(error) ?? reasonOf(error),
+    (error: unknown) => {
+      refused(error);
+      return reasonOf(error);
+    },
   );
   if (reason !== undefined) {
     const isPaid = (await leases.receivableAssets(facility, asset)) === 0n;
     if (isKept && isPaid && reason === "Facility_RentOutstanding") life.noteOnce("close waits for kept rent");
     if (isFrozen && !reason.startsWith("Facility_")) life.noteOnce("close waits for frozen rent");
-    return life.wake(waitedAt);
+    life.wake(waitedAt);
+    return;
   }
   const [lateAssets, equityAssets] = [await excusedRentAssets(life), await life.equityAssets()];
   await facility.close();

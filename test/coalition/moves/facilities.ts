@@ -124,7 +124,8 @@ export const FACILITY_MOVES = {
         for (const lotId of lotIds) holdersMayLose(game, game.books.ledger.earnedAssets(lotId));
         return bring(game, "capitalAssets", () => facility.connect(game.person("operator")).payOff(MaxUint256));
       });
-      return game.note("payoff in enforcement");
+      game.note("payoff in enforcement");
+      return true;
     }),
   ),
   release: kind(3, [], (game) => withLot(game, (facility, lotId) => game.compare(() => facility.release(lotId)))),
