@@ -179,7 +179,7 @@ describe("a deployment of 0.10.0", function () {
     const offering = { name: "Two", symbol: "RB2", seniorAssets: 1000n * USD, costAssets: 2000n * USD };
     const dates = { raiseUntilAt: nowAt + DAY_SEC, firstPaymentAt: nowAt + 31 * DAY_SEC };
     const settings = facilitySettings(addresses, s.cast, { ...offering, ...dates });
-    const { facility } = createdIn(await send(as(admin).facilities.create(settings)));
+    const { facility } = createdIn(await send(as(admin).released!.facilities.create(settings)));
     const pledging = `operator pledge --lot ${FREE} --facility ${facility}`;
     const [gpus, uses] = [[{ model: "H100", gpuCount: 1, country: "US" }], [{ purpose: "Servers", amount: "2000" }]];
     s.write("words.json", { summary: "Two.", gpus, uses, risks: [{ title: "Rent", text: "It may fail." }], dates: [] });

@@ -1,6 +1,5 @@
 import { expect } from "chai";
 
-import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import type { PublicDeployment } from "../../../server/protocol/deployment.ts";
 import { modulesOf, type Switches } from "../../../server/protocol/modules.ts";
 import { PERMITS, selectorOf } from "../../../server/protocol/permits.ts";
@@ -44,10 +43,9 @@ describe("the states of the modules", () => {
     expect(await read({ membersOf })).to.include({ spot: "limited", auctions: "closed" });
   });
 
-  it("show a factory's function that was given to an office again", async () => {
-    const { selector } = INTERFACES.facilities.getFunction("createWithTerms");
-    const roleOf = (contract: string, one: string) =>
-      one === selector ? Promise.resolve(0n) : GUARDED.roleOf(contract, one);
-    expect(await read({ roleOf })).to.include({ unsafeFacilities: "limited" });
+  it("show unsafe facilities as limited once their permit has a holder", async () => {
+    expect(await read({})).to.include({ unsafeFacilities: "closed" });
+    const membersOf = (roleId: bigint) => Promise.resolve(roleId === PERMITS.CLOSED.roleId ? ["lender"] : []);
+    expect(await read({ membersOf })).to.include({ unsafeFacilities: "limited" });
   });
 });
