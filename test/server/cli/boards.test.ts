@@ -13,12 +13,13 @@ import { answerOrRefusal, contractsAt, send } from "../../../server/protocol/con
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import { openFiles } from "../../../server/store/files.ts";
 import { nodeKeyOf } from "../../../world/cast.ts";
-import { createdIn, facilitySettings } from "../../../world/facility.ts";
+import { facilitySettings } from "../../../world/facility.ts";
 import { fund } from "../../../world/seed.ts";
 import { keyFolder } from "../keys/bench.ts";
 import { DEVICE_3, NONCE, OVERALL, attestationService } from "../protocol/attestationBench.ts";
 import { startStage, type Stage } from "../../worlds/withOracles.ts";
 import { runHere } from "../../worlds/commands.ts";
+import { createLoan } from "../../worlds/loans.ts";
 
 const BOARDS = [
   {
@@ -93,7 +94,7 @@ describe("a lot of H100, listed by UUID and serial", function () {
       raiseUntilAt: nowAt + DAY_SEC,
       firstPaymentAt: nowAt + 40 * DAY_SEC,
     });
-    const { facility } = createdIn(await send(as(cast.admin).facilities.create(settings)));
+    const { facility } = await createLoan(as(cast.admin), settings, cast.equity);
     const subscriptions = [
       [cast.investors[0]!, SENIOR_ASSETS],
       [cast.equity, COST_ASSETS - SENIOR_ASSETS],

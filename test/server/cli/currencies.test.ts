@@ -18,10 +18,11 @@ import type { LeaseDraft, LeaseTermsJson } from "../../../server/protocol/leasin
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import { MockCoin__factory } from "../../../types/factories/mocks/MockCoin__factory.ts";
 import { MockFeed__factory } from "../../../types/factories/mocks/MockFeed__factory.ts";
-import { createdIn, facilitySettings } from "../../../world/facility.ts";
+import { facilitySettings } from "../../../world/facility.ts";
 import { openPrice } from "../../../world/feeds.ts";
 import { fixDay } from "../../../world/quotes.ts";
 import { runShell } from "../../worlds/commands.ts";
+import { createLoan } from "../../worlds/loans.ts";
 import {
   HOUR_SEC,
   START_AT,
@@ -125,7 +126,7 @@ describe("yen beside dollars", () => {
       raiseUntilAt: START_AT + 12 * HOUR_SEC,
       firstPaymentAt: PAYMENT_AT,
     });
-    const { facility: address, classTokens } = createdIn(await send(as(cast.admin).facilities.create(settings)));
+    const { facility: address, classTokens } = await createLoan(as(cast.admin), settings, bob);
     const oracle = await openPrice(cast.admin.connect(provider), addresses, address, 0);
     const params = {
       loanToken: yen,

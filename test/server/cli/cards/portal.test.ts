@@ -15,8 +15,9 @@ import type { Deployment } from "../../../../server/protocol/deployment.ts";
 import type { OracleCard } from "../../../../server/protocol/oracleCards.ts";
 import { PERMITS, selectorOf } from "../../../../server/protocol/permits.ts";
 import { DAY_SEC } from "../../../../server/protocol/seconds.ts";
-import { createdIn, facilitySettings } from "../../../../world/facility.ts";
+import { facilitySettings } from "../../../../world/facility.ts";
 import { runHere } from "../../../worlds/commands.ts";
+import { createLoan } from "../../../worlds/loans.ts";
 import { START_AT, startWorld, type RunningWorld } from "../../../worlds/withProgram.ts";
 import { serve, type Served } from "../../agent/places.ts";
 import { ISSUED_AT, cardOf } from "./signed.ts";
@@ -186,11 +187,8 @@ describe("a user's commands, with only a portal and a node", () => {
     const { address, classTokens } = real;
     expect(saved.facilities).to.deep.equal([{ address, classTokens, prices: [], markets: [] }]);
 
-    const {
-      authority,
-      markets: lending,
-      facilities: factory,
-    } = contractsAt(deployment.addresses, world.cast.admin.connect(world.provider));
+    const admin = contractsAt(deployment.addresses, world.cast.admin.connect(world.provider));
+    const { authority, markets: lending } = admin;
     const { selector, role } = MARKET_CREATION;
     await send(authority.setTargetFunctionRole(deployment.addresses.markets, [selector], ROLES[role].roleId));
     const markets = real.markets.map((market) => ({ ...market, oracle: STRANGER.address }));
@@ -201,7 +199,11 @@ describe("a user's commands, with only a portal and a node", () => {
     await send(lending.enableLltv(GUARDED_LLTV_WAD));
     const dates = { raiseUntilAt: START_AT + 9 * DAY_SEC, firstPaymentAt: START_AT + 40 * DAY_SEC };
     const offering = { name: "Other", symbol: "OTHER", seniorAssets: 7n * 10n ** 9n, costAssets: 10n ** 10n, ...dates };
-    const other = createdIn(await send(factory.create(facilitySettings(deployment.addresses, world.cast, offering))));
+    const other = await createLoan(
+      admin,
+      facilitySettings(deployment.addresses, world.cast, offering),
+      world.cast.equity,
+    );
     const { CLOSED } = PERMITS;
     await send(authority.setTargetFunctionRole(deployment.addresses.facilities, [selectorOf(CLOSED)], CLOSED.roleId));
     // The portal also names the same markets under a facility whose shares are not their collateral.
