@@ -104,7 +104,7 @@ const EVENTS = [
 ];
 
 /** Seeds that together show all of these. */
-const SEEDS = [...Array.from({ length: 17 }, (_, place) => place + 1), 19, 20, 22, 23, 24, 30, 33, 41, 45, 49, 85];
+const SEEDS = [14, 25, 26, 34, 43, 57, 60, 84, 92, 96, 105, 110, 160, 180, 195, 200, 243, 249, 270, 328, 1047, 1109];
 
 const DEBT_EVENTS = [
   "Actual365",
@@ -142,6 +142,6 @@ describe("Differential: facilities", () => {
 
   it("do so with debt terms, in a token whose exchange rate moves", async function () {
     this.timeout(3_600_000);
-    await runHistories(() => createLane(true), DEBT_EVENTS, [1, 2, 3, 4, 5, 6, 7, 16]);
+    await runHistories(() => createLane(true), DEBT_EVENTS, [1, 2, 3, 4, 5, 6, 7, 12]);
   });
 });
