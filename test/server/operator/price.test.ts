@@ -18,9 +18,10 @@ import { MockCoin__factory } from "../../../types/factories/mocks/MockCoin__fact
 import { MockFeed__factory } from "../../../types/factories/mocks/MockFeed__factory.ts";
 import type { MockFeed } from "../../../types/mocks/MockFeed.ts";
 import { STEPPED_TERMS } from "../../../server/protocol/leaseTerms.ts";
-import { createdIn, facilitySettings } from "../../../world/facility.ts";
-import { fund, presentCredential } from "../../../world/seed.ts";
+import { facilitySettings, openFacility } from "../../../world/facility.ts";
+import { fund } from "../../../world/seed.ts";
 import { runHere } from "../../worlds/commands.ts";
+import { createLoan } from "../../worlds/loans.ts";
 import {
   advanceTo,
   getJson,
@@ -142,7 +143,7 @@ describe("the price of financing", () => {
       scheduledWad: [(7n * YEN) / 10n, (3n * YEN) / 10n, 0n],
     };
     const listed = listedTerms(ZeroAddress, listings, datesAt);
-    const creation = as(world.cast.admin).facilities.createWithDebtTerms(
+    const creation = as(world.cast.admin).facilities.createWithOwnership(
       { ...settings, asset: yen, classes: [{ ...settings.classes[0]!, terms }, settings.classes[1]!] },
       { ...listed, letting: { ...listed.letting, minRentBps: 14_500 } },
       {
@@ -151,15 +152,17 @@ describe("the price of financing", () => {
         reserveFloorAssets: 0,
         cutOffDayCount: 20,
       },
+      false,
+      world.cast.operator,
     );
-    return createdIn(await send(creation)).facility;
+    return (await openFacility(as(world.cast.admin), creation)).facility;
   }
 
   before(async () => {
     world = await startWorld({ isListed: true });
     writeFileSync(join(world.folder, "deployment.json"), JSON.stringify(world.deployment));
     const { admin, operator, auditor, equity } = world.cast;
-    const { currencies, referenceRates, facilities } = as(admin);
+    const { currencies, referenceRates } = as(admin);
     const deployer = admin.connect(world.provider);
     const created = async (creation: Promise<object>) =>
       (await send(deployer.sendTransaction(await creation))).contractAddress!;
@@ -178,16 +181,17 @@ describe("the price of financing", () => {
     await world.provider.send("anvil_setBlockTimestampInterval", [0]);
 
     inYen = await createInYen();
-    await presentCredential(world, as(admin), operator.address, START_AT - 3 * DAY_SEC);
     await subscribe(inYen, equity, 0, 18_000_000n * YEN);
-    await subscribe(inYen, equity, 1, 2_385_000n * YEN);
-    await subscribe(inYen, operator, 1, 795_000n * YEN);
+    // Only the borrower may subscribe the residual class. It keeps a quarter.
+    await subscribe(inYen, operator, 1, 3_180_000n * YEN);
     await send(sponsored(inYen).startFunding());
+    const residual = as(operator).classToken(await sponsored(inYen).classToken(1));
+    await send(residual.transfer(equity, 2_385_000n * YEN));
     await send(referenceRates!.publish(TONA, 72_700));
 
     await letLot(SHORT, { asset: world.deployment.addresses.asset, baseRentAssets: 4_000n * USD, periodCount: 3 }, 30);
     const settings = settingsOf("Dollar", 200_000n * USD, 300_000n * USD, monthAt(1));
-    inDollars = createdIn(await send(facilities.create(settings))).facility;
+    inDollars = (await createLoan(as(admin), settings, equity)).facility;
   });
   after(() => world.stop());
 
