@@ -14,6 +14,7 @@ import { createdIn, facilitySettings } from "../../../world/facility.ts";
 import { writeDay } from "../../../world/history.ts";
 import { fund } from "../../../world/seed.ts";
 import { runHere } from "../../worlds/commands.ts";
+import { createLoan } from "../../worlds/loans.ts";
 import {
   advanceTo,
   getJson,
@@ -28,6 +29,29 @@ const USD = 10n ** 6n;
 /** More than the facility owes. */
 const DEBTS = 5_000_000n * USD;
 
+/** Runs a command with a wallet's key, and returns all that it printed. */
+async function runIn(world: RunningWorld, wallet: Wallet, line: string, code = 0): Promise<string> {
+  const variables = {
+    RACKBOND_DEPLOYMENT: "deployment.json",
+    RACKBOND_RPC_URL: world.rpcUrl,
+    RACKBOND_GAS_KEY: `plain:${wallet.privateKey}`,
+  };
+  const outcome = await runHere(world.folder, variables, line.split(" "));
+  expect(outcome.code, outcome.said).to.equal(code);
+  return outcome.out + outcome.said;
+}
+
+function makeSuccessorSettings(world: RunningWorld) {
+  return facilitySettings(world.deployment.addresses, world.cast, {
+    name: "Rackbond Two",
+    symbol: "RB2",
+    seniorAssets: 1_000n * USD,
+    costAssets: 2_000n * USD,
+    raiseUntilAt: START_AT + 10 * DAY_SEC,
+    firstPaymentAt: START_AT + 40 * DAY_SEC,
+  });
+}
+
 describe("the end of a facility", () => {
   let world: RunningWorld;
   let program: Program;
@@ -36,17 +60,7 @@ describe("the end of a facility", () => {
   const place = () => world.deployment.facilities[0]!;
   const facility = () => program.contracts.facility(place().address);
 
-  /** Runs a command with a wallet's key, and returns all that it printed. */
-  async function run(wallet: Wallet, line: string, code = 0): Promise<string> {
-    const variables = {
-      RACKBOND_DEPLOYMENT: "deployment.json",
-      RACKBOND_RPC_URL: world.rpcUrl,
-      RACKBOND_GAS_KEY: `plain:${wallet.privateKey}`,
-    };
-    const outcome = await runHere(world.folder, variables, line.split(" "));
-    expect(outcome.code, outcome.said).to.equal(code);
-    return outcome.out + outcome.said;
-  }
+  const run = (wallet: Wallet, line: string, code = 0) => runIn(world, wallet, line, code);
 
   before(async () => {
     world = await startWorld({ isListed: true });
@@ -69,30 +83,21 @@ describe("the end of a facility", () => {
     const allow = (flags: string, code = 0) => run(world.cast.operator, `operator allow-move ${flags}`, code);
 
     before(async () => {
-      const settings = facilitySettings(world.deployment.addresses, world.cast, {
-        name: "Rackbond Two",
-        symbol: "RB2",
-        seniorAssets: 1_000n * USD,
-        costAssets: 2_000n * USD,
-        raiseUntilAt: START_AT + 10 * DAY_SEC,
-        firstPaymentAt: START_AT + 40 * DAY_SEC,
-      });
-      next = createdIn(await send(as(world.cast.admin).facilities.create(settings))).facility;
+      next = (await createLoan(as(world.cast.admin), makeSuccessorSettings(world), world.cast.equity)).facility;
     });
 
     it("says what the operator gives up, names the successor, and withdraws that", async () => {
       const said = await allow(`--from ${place().address} --to ${next}`);
-      expect(said).to.include("you get nothing").and.include("keep the whole price");
+      expect(said).to.include("you get nothing").and.not.include("keep the whole price");
       await allow(`--from ${place().address} --withdraw`);
       const events = await facility().queryFilter(facility().filters.SuccessorAllowed(world.cast.operator.address));
       expect(events.map(({ args }) => args.successor)).to.deep.equal([next, ZeroAddress]);
     });
 
-    it("refuses without another facility, and where a consent would decide nothing", async () => {
+    it("refuses without another facility", async () => {
       const { address } = place();
       expect(await allow(`--from ${address}`, 1)).to.include("Name another facility");
       expect(await allow(`--from ${address} --to ${address}`, 1)).to.include("Name another facility");
-      expect(await allow(`--from ${next} --withdraw`, 1)).to.include("without its operators' consent");
     });
   });
 
@@ -132,6 +137,8 @@ describe("the end of a facility", () => {
       expect(items.map(({ recourseAssets }) => BigInt(recourseAssets))).to.deep.equal([priceAssets, 0n]);
       const { received, ...parts } = (await getJson<Summary>(program, "/v1/summary")).cash;
       expect(Object.values(parts).reduce((sum, part) => sum + BigInt(part), 0n)).to.equal(BigInt(received));
+      // The operator also holds the residual class, whose income the command would claim too.
+      await send(as(operator).classToken(place().classTokens[1]!).claim(operator.address));
       const hadAssets = await coin().balanceOf(operator.address);
       await run(operator, `operator withdraw --facility ${place().address}`);
       expect((await coin().balanceOf(operator.address)) - hadAssets).to.equal(priceAssets);
@@ -142,5 +149,24 @@ describe("the end of a facility", () => {
       await keepAfter(366);
       expect(await state()).to.equal("Closed");
     });
+  });
+});
+
+describe("operator allow-move on a deployment of 0.10.0", () => {
+  let world: RunningWorld;
+
+  before(async () => {
+    world = await startWorld({ isListed: true, release: "0.10.0" });
+    writeFileSync(join(world.folder, "deployment.json"), JSON.stringify(world.deployment));
+  });
+  after(() => world.stop());
+
+  it("warns of a successor without terms, and refuses where a consent would decide nothing", async () => {
+    const { deployment, cast, provider } = world;
+    const { released } = contractsAt(deployment.addresses, cast.admin.connect(provider));
+    const next = createdIn(await send(released!.facilities.create(makeSuccessorSettings(world)))).facility;
+    const allow = (flags: string, code = 0) => runIn(world, cast.operator, `operator allow-move ${flags}`, code);
+    expect(await allow(`--from ${deployment.facilities[0]!.address} --to ${next}`)).to.include("keep the whole price");
+    expect(await allow(`--from ${next} --withdraw`, 1)).to.include("without its operators' consent");
   });
 });
