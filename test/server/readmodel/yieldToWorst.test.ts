@@ -145,13 +145,32 @@ describe("the yield to worst of a live facility", () => {
     const { asset } = world.deployment.addresses;
     const { lessee } = await contracts.leases.standing(1);
     await send(as(admin).valuation.rate(lessee, { asOfAt: await now(), maxAgeSec: 0, lesseeBucket: 0 }));
-    await sendAppraisal(as(admin).valuation, address, [1n]);
-    const [nowAt, rateRay] = [BigInt(await now()), await rateRayOf(contracts, asset)];
-    const source = { contracts, address, asset, nowAt, rateRay };
-    const valued = await payoffValuerOf(source);
-    const value = (await valued(await readLot(source, "1"))).payoffValueAt(nowAt, 0n);
-    const { hardwareAssets } = await contracts.valuation.getFunction("valueOf")(address);
-    expect(value / Number(hardwareAssets)).to.be.within(0.999, 1.000001);
+    const { baseRateBps, spreadBps } = await contracts.valuation.rates();
+    let untestedAssets = 0;
+    // The lot counts at its cost at the usual rate, so only a higher one compares the discounting.
+    for (const rateBps of [baseRateBps + 100n, baseRateBps]) {
+      await send(as(admin).valuation.setDiscount(rateBps, [...spreadBps]));
+      await sendAppraisal(as(admin).valuation, address, [1n]);
+      const [nowAt, rateRay] = [BigInt(await now()), await rateRayOf(contracts, asset)];
+      const source = { contracts, address, asset, nowAt, rateRay };
+      const [valued, lot] = [await payoffValuerOf(source), await readLot(source, "1")];
+      const { hardwareAssets } = await contracts.valuation.getFunction("valueOf")(address);
+      expect(hardwareAssets < lot.costAssets).to.equal(rateBps > baseRateBps);
+      const compareWithChain = async (letting: typeof lot.letting) =>
+        (await valued({ ...lot, letting })).payoffValueAt(nowAt, 0n) / Number(hardwareAssets);
+
+      // This lessee saves rent only by leaving as its last month begins. The model weighs that month, but the chain
+      // tests only some dates (docs/rules/values.md), so the two agree without it.
+      const { terms, periodCount } = lot.letting!;
+      const leavingFrom = (minPeriodCount: number) =>
+        compareWithChain({ ...lot.letting!, terms: { ...terms, exit: { ...terms.exit, minPeriodCount } } });
+      expect(await leavingFrom(periodCount)).to.be.within(0.999, 1.000001);
+      const part = await compareWithChain(lot.letting);
+      expect(part)
+        .to.equal(await leavingFrom(periodCount - 1))
+        .and.be.below(1);
+      untestedAssets = ((await leavingFrom(periodCount)) - part) * Number(hardwareAssets);
+    }
 
     const facility = as(sponsor).facility(address);
     const unclaimed = async () => await facility.unclaimedAssets(await facility.classToken(1));
@@ -160,6 +179,9 @@ describe("the yield to worst of a live facility", () => {
     await send(facility.payOff(MaxUint256));
     expect(await outcomes()).not.to.have.property("payoffs");
     await send(facility.close());
-    expect(Number(least.backAssets) / Number((await unclaimed()) - earlierAssets)).to.be.within(0.99, 1);
+    const leftAssets = Number((await unclaimed()) - earlierAssets);
+    expect(Number(least.backAssets)).to.be.at.most(leftAssets);
+    // The equity also gets what the model took off for that last month.
+    expect(Number(least.backAssets) / (leftAssets - untestedAssets)).to.be.at.least(0.99);
   });
 });
