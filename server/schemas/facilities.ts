@@ -210,9 +210,6 @@ export const FacilitySchema = Type.Object(
     hasWorkout: Type.Boolean({
       description: "it runs on contracts of version 0.4.0 or later; if neither this nor `isOlder` holds, of 0.3.0",
     }),
-    hasAgentPowers: Type.Boolean({
-      description: "its security agent offers lots, accelerates and settles losses; false on contracts up to 0.10.0",
-    }),
     ownership: Type.Union([oneOf(OWNERSHIPS), Type.Null()], {
       description: "in a loan the operator owns the hardware, in a purchase the classes do; null if it is not declared",
     }),
@@ -256,6 +253,9 @@ export const FacilitySchema = Type.Object(
     }),
     isBeforeRevision: Type.Boolean({
       description: "whether its system has the contracts of 0.9.0 or earlier, with further errors that later ones lack",
+    }),
+    hasAgentPowers: Type.Boolean({
+      description: "its security agent offers lots, accelerates and settles losses; false on contracts up to 0.10.0",
     }),
   },
   strict,

@@ -171,7 +171,6 @@ export interface Answers {
   "/v1/evidence/block": Static<typeof EvidenceBlockSchema>;
   "/v1/facilities": Page<Static<typeof FacilitySchema>>;
   "/v1/facilities/:address": Static<typeof FacilitySchema>;
-  "/v1/facilities/:address/scheduled-calls": Page<Static<typeof ScheduledCallSchema>>;
   "/v1/facilities/:address/auctions": Page<Static<typeof LotAuctionSchema>>;
   "/v1/facilities/:address/calendar": Page<Static<typeof CalendarDateSchema>>;
   "/v1/facilities/:address/energy": Static<typeof EnergyMonthSchema>;
@@ -195,6 +194,7 @@ export interface Answers {
   "/v1/facilities/:address/reports": Page<Static<typeof ReportListSchema>>;
   "/v1/facilities/:address/reports/:month": Static<typeof MonthlyReportSchema>;
   "/v1/facilities/:address/reports/:month.json": Static<typeof MonthlyReportSchema>;
+  "/v1/facilities/:address/scheduled-calls": Page<Static<typeof ScheduledCallSchema>>;
   "/v1/facilities/:address/senior-fees": Static<typeof SeniorFeesSchema>;
   "/v1/facilities/:address/servicing": Static<typeof ServicingSchema>;
   "/v1/facilities/:address/telemetry": Page<Static<typeof FacilityTelemetrySchema>>;

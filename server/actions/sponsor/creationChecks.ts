@@ -21,6 +21,7 @@ import { convertedAssets, DOLLAR, listingOf, rateRayOf } from "../../protocol/cu
 import { jsonFields } from "../../protocol/eventJson.ts";
 import { MAX_LISTED_COUNTS, type Listing } from "../../protocol/financing/listing.ts";
 import { readInPages } from "../../protocol/pages.ts";
+import { counted } from "../../protocol/plural.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { BPS } from "../../protocol/units.ts";
 import { chainTimeAt, type ActionContext } from "../action.ts";
@@ -116,7 +117,7 @@ async function judgeListings(
   if (listings.length > most)
     return [
       new Refusal("Deal_TooManyLots", {
-        en: `The facility would list ${listings.length} lots, but only ${most} fit into its creation. Use larger lots, or a second facility.`,
+        en: `The facility would list ${counted(listings.length, "lot")}, but only ${most} fit into its creation. Use larger lots, or a second facility.`,
         ja: `対象ロットが${listings.length}件ありますが、案件の作成に含められるのは${most}件までです。ロットを大きくまとめるか、別の案件を使ってください。`,
       }),
     ];

@@ -27,7 +27,7 @@ export function writeCallPrices(file: string, isJson: boolean): void {
   if (hasDraws(json))
     throw new Failure(
       "Config_CallPrices",
-      `${file} has draws, and each draw has a table of its own; print its file, which has the proposed one, with --draw N`,
+      `${file} has draws, and each draw has a table of its own; use --draw N to print its file, which has the proposed one`,
     );
   // A table with a fault must not keep the file from getting a sound one.
   const isSound = checkDeal(json).length === 0;

@@ -41,7 +41,7 @@ function judgeOwner({ ownership }: Deal): Refusal[] {
   if (ownership !== undefined) return [];
   return [
     new Refusal("Deal_NoOwner", {
-      en: `The deal does not say who owns the hardware, and the factory creates only loans and purchases. ${DECLARE_OWNER.en}`,
+      en: `The deal does not say who owns the hardware, and the factory creates only loans and purchases. Set "ownership" to "purchase" if outside equity pays for it, or to "loan" if the operator borrows against it.`,
       ja: `ハードウェアの所有者が宣言されていません。作成できる案件は融資と買取だけです。${DECLARE_OWNER.ja}`,
     }),
   ];
@@ -53,12 +53,12 @@ function judgeAuction({ auction: { days, floorBps } }: Deal): Refusal[] {
     days < MIN_AUCTION_DAYS &&
       new Refusal("Deal_ShortAuction", {
         en: `An auction of ${days} days leaves rivals too little time to bid. Set auction.days to ${MIN_AUCTION_DAYS} or more.`,
-        ja: `${days}日間の競売では、他の買い手が入札する時間が足りません。auction.daysを${MIN_AUCTION_DAYS}以上にしてください。`,
+        ja: `${days}日間のオークションでは、他の買い手が入札する時間が足りません。auction.daysを${MIN_AUCTION_DAYS}以上にしてください。`,
       }),
     floorBps < MIN_FLOOR_BPS &&
       new Refusal("Deal_LowFloor", {
         en: `An auction could fall to ${floor} of its price. Set auction.floorBps to ${least} or more.`,
-        ja: `競売の価格が${floor}まで下がるおそれがあります。auction.floorBpsを${least}以上にしてください。`,
+        ja: `オークションの価格が${floor}まで下がるおそれがあります。auction.floorBpsを${least}以上にしてください。`,
       }),
   ].filter((refusal) => refusal !== false);
 }

@@ -117,7 +117,7 @@ function describeLossWithoutAgent({
   return [DEFINITIONS.withoutAgent.term.en, lossText(worst.loss), amount + AGENT_PREMISE];
 }
 
-export const AGENT_PREMISE = `All other figures assume an honest security agent that acts within ${AGENT_SEC / DAY_SEC} days.`;
+export const AGENT_PREMISE = `All other figures assume an honest security agent that acts within ${counted(AGENT_SEC / DAY_SEC, "day")}.`;
 
 export function premiseOf(deal: Deal): string {
   if (!followsMarket(deal))

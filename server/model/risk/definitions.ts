@@ -28,7 +28,7 @@ export const DEFINITIONS = {
     "Loss without an agent",
     "The loss in the worst month if the security agent never acts; all other figures assume one that acts in time. No idle lot is then offered, no loan is accelerated, and an auction falls below the market curve value by only a fifth at a time. A lender's own months until the sale do not apply. A dishonest agent can cost more.",
     "担保エージェント不在時の損失",
-    "担保エージェントが何もしない場合の、最悪の月の不履行時の損失。他の数値は、適時に対応する担保エージェントを前提とします。遊休ロットの売出しも期限の利益の喪失もなく、競売価格は簿価を下回ると1回につき2割ずつしか下がりません。貸し手が設定した売却までの月数は適用しません。不誠実な担保エージェントによる損失は、これを上回ることがあります。",
+    "担保エージェントが何もしない場合の、最悪の月の不履行時の損失。他の数値は、適時に対応する担保エージェントを前提とします。遊休ロットの売出しも期限の利益の喪失もなく、オークションの価格は簿価を下回ると1回につき2割ずつしか下がりません。貸し手が設定した売却までの月数は適用しません。不誠実な担保エージェントによる損失は、これを上回ることがあります。",
   ),
   yield: defined(
     "Yield",

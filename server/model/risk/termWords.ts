@@ -217,7 +217,7 @@ export function assumptionRows(deal: Deal, { salePrice, saleMonths }: Policy): s
     ],
     [
       "Security agent",
-      `It is honest, and acts ${AGENT_SEC / DAY_SEC} days after each cause, including its public delay. ${deal.ownership === "purchase" ? "It offers a lot whose lease is over while debt is owed, unless a new lessee is coming." : "It accelerates the loan once a low cover or a high loan to value has outlasted its cure period."} It lowers an auction's floor to the market, but holds it while a listed lease's rent is worth more than the hardware loses.`,
+      `It is honest, and acts ${counted(AGENT_SEC / DAY_SEC, "day")} after each cause, including its public delay. ${deal.ownership === "purchase" ? "It offers a lot whose lease is over while debt is owed, unless a new lessee is coming." : "It accelerates the loan once a low cover or a high loan to value has outlasted its cure period."} It lowers an auction's floor to the market, but holds it while a listed lease's rent is worth more than the hardware loses.`,
     ],
     deal.ownership === "purchase" && [
       "End",

@@ -125,7 +125,7 @@ export const KNOWN_ISSUES: readonly KnownIssue[] = [
     35,
     "purchases",
     "The agent sells a lot that was let again",
-    "担保エージェントは再リース中のロットを売却できます",
+    "担保エージェントは別のリース先へリース中のロットを売却できます",
   ),
   medium(
     36,

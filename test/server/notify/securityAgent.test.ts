@@ -7,7 +7,7 @@ import type { Program } from "../../../server/local.ts";
 import type { Notice, Subject } from "../../../server/notify/notice.ts";
 import type { Watched } from "../../../server/notify/settings.ts";
 import { startWatch } from "../../../server/notify/watch.ts";
-import { answerOrRefusal, contractsAt, INTERFACES, send } from "../../../server/protocol/contracts.ts";
+import { answerOrRefusal, contractsAt, deployed, INTERFACES, send } from "../../../server/protocol/contracts.ts";
 import { AGENT_ROLE_ID, ENFORCER_DELAY_SEC, ENFORCER_ROLE_ID } from "../../../server/protocol/roles.ts";
 import { judgeScheduledCall } from "../../../server/protocol/scheduledCalls.ts";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
@@ -207,8 +207,8 @@ describe("notify: the security agent", () => {
       const { valuation } = world.deployment.addresses;
       const code = await world.provider.getCode(valuation);
       // This appraisal says that no GPU has reported.
-      const mock = await new MockAppraisal__factory(agent.connect(world.provider)).deploy();
-      await world.provider.send("anvil_setCode", [valuation, await (await mock.waitForDeployment()).getDeployedCode()]);
+      const mock = await deployed(new MockAppraisal__factory(agent.connect(world.provider)).deploy());
+      await world.provider.send("anvil_setCode", [valuation, await mock.getDeployedCode()]);
       await send(facility().declareCoverage(1, await now()));
       await world.provider.send("anvil_setCode", [valuation, code]);
       const calls = [MaxUint256, 1n].map((most) => INTERFACES.facility.encodeFunctionData("releaseLost", [1, most]));
