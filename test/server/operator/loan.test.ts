@@ -38,10 +38,11 @@ import { nodeKeyOf } from "../../../world/cast.ts";
 import { gpuModel } from "../../../world/catalogue.ts";
 import { carryOut } from "../../../world/demo/plans.ts";
 import { generateHost } from "../../../world/exporter.ts";
-import { createdIn, facilitySettings } from "../../../world/facility.ts";
-import { addModel, fund, presentCredential } from "../../../world/seed.ts";
+import { facilitySettings } from "../../../world/facility.ts";
+import { addModel, fund } from "../../../world/seed.ts";
 import { runHere } from "../../worlds/commands.ts";
 import { loanLife } from "../../worlds/loanLife.ts";
+import { createLoan } from "../../worlds/loans.ts";
 import {
   advanceTo,
   getJson,
@@ -143,7 +144,6 @@ describe("operator borrow", function () {
     const { addresses } = world.deployment;
     const { registry, leases } = as(operator);
     await addModel(as(admin), MODEL, START_AT - 2 * DAY_SEC);
-    await presentCredential(world, as(admin), operator.address, START_AT - 3 * DAY_SEC);
     await give(operator, addresses.bonds, 20_000n * USD);
 
     const { x, y } = nodeKeyOf(SEED, HOST.hostname);
@@ -258,7 +258,7 @@ describe("operator borrow", function () {
     const dates = { raiseUntilAt: START_AT + 9 * DAY_SEC, firstPaymentAt: START_AT + 40 * DAY_SEC };
     const offering = { name: "Open", symbol: "OPEN", seniorAssets: 700_000n * USD, costAssets: 1_000_000n * USD };
     const settings = facilitySettings(world.deployment.addresses, world.cast, { ...offering, ...dates });
-    const { facility } = createdIn(await send(as(world.cast.admin).facilities.create(settings)));
+    const { facility } = await createLoan(as(world.cast.admin), settings, world.cast.equity);
     for (const [lotId, codes] of [
       [LEASED, []],
       [SILENT, ["OtherCountry", "NeverReported", "CoverTooLow", "ValueTooLow"]],
@@ -322,8 +322,11 @@ describe("operator borrow", function () {
     /** The scenarios that subscribers saw. */
     let offered: EquityOutcomes;
 
-    it("proposes an ordinary deal, which goes the sponsor's way to the promised draw", async () => {
-      const { operator, lender, admin } = world.cast;
+    const next = async (by = world.cast.operator) =>
+      await run(/Next \(\w+\): rackbond (.*)/.exec(await run(show))![1]!, false, by);
+
+    it("proposes an ordinary deal, which the issuer creates", async () => {
+      const { admin } = world.cast;
       // Running oracles would report the missed hours, and the invoice would wait until those are Final.
       await program!.stop();
       await advanceTo(world.provider, START_AT + 36 * DAY_SEC);
@@ -341,11 +344,33 @@ describe("operator borrow", function () {
 
       show = /Follow it with: rackbond (.*)/.exec(await borrow(applying()))![1]!;
       expect(await borrow(applying(), true)).to.contain("has this lot already");
-      const next = async (by = operator) =>
-        await run(/Next \(\w+\): rackbond (.*)/.exec(await run(show))![1]!, false, by);
       await advanceTo(world.provider, Number(loan.closingAt) - DAY_SEC);
       await next(admin);
       facility = /^facility: (\w+)/m.exec(await run(show))![1]!;
+    });
+
+    it("asks for the security agent and its role on the facility, until both are there", async () => {
+      const { admin, lender } = world.cast;
+      const { authority } = as(admin);
+      const [noAgent, noRole] = ["govern grant AGENT", "staff give-roles"];
+      const applicationId = /--application (\d+)/.exec(show)![1]!;
+      expect(await planRestOfApply(await borrower(), applicationId, FORMAT).catch(codeOf)).to.equal("Agent_NoRoles");
+      await send(authority.revokeRole(ROLES.AGENT.roleId, admin.address));
+      expect(await run(show))
+        .to.contain(noAgent)
+        .and.contain(noRole);
+      for (const { roleId, delaySec } of [ROLES.AGENT, ROLES.ENFORCER])
+        await send(authority.grantRole(roleId, lender.address, delaySec));
+      expect(await run(show))
+        .to.contain(noRole)
+        .and.not.contain(noAgent);
+      for (const [, line] of (await run(show)).matchAll(/Meanwhile \(admin\): rackbond (.*)/g))
+        await run(line!, false, admin);
+      expect(await run(show)).not.to.contain(noRole);
+    });
+
+    it("goes the sponsor's way to the promised draw", async () => {
+      const { operator, lender } = world.cast;
       const classTokens = await Promise.all([0, 1].map((index) => as(lender).facility(facility).classToken(index)));
       const facilities = [{ address: facility, classTokens, prices: [], markets: [] }];
       writeFileSync(join(world.folder, "deployment.json"), JSON.stringify({ ...world.deployment, facilities }));
@@ -447,24 +472,6 @@ describe("operator borrow", function () {
         expect(await next()).to.contain(`Step 1: ${step}`);
       }
       expect((await balance()) - before).to.equal(BigInt(loan.receivedAssets));
-    });
-
-    it("asks for the security agent and its role on the facility, until both are there", async () => {
-      const { admin, lender } = world.cast;
-      const { authority } = as(admin);
-      const [noAgent, noRole] = ["govern grant AGENT", "staff give-roles"];
-      await send(authority.revokeRole(ROLES.AGENT.roleId, admin.address));
-      expect(await run(show))
-        .to.contain(noAgent)
-        .and.contain(noRole);
-      for (const { roleId, delaySec } of [ROLES.AGENT, ROLES.ENFORCER])
-        await send(authority.grantRole(roleId, lender.address, delaySec));
-      expect(await run(show))
-        .to.contain(noRole)
-        .and.not.contain(noAgent);
-      writeFileSync(join(world.folder, "deployment.json"), JSON.stringify(world.deployment));
-      for (const [, line] of (await run(show)).matchAll(/Meanwhile \(admin\): rackbond (.*)/g))
-        await run(line!, false, admin);
       expect(await run(show)).to.contain("[done] Lots, ratings and roles");
       await as(lender).facility(facility).standstill.staticCall(DAY_SEC);
     });
