@@ -522,12 +522,17 @@ describe("operator borrow", function () {
     it("is a debt in the borrower's portfolio, so borrowing does not raise its net value", async () => {
       const portfolio = `invest portfolio --api ${program!.apiUrl}`;
       const { wealth, facilityLoans } = JSON.parse(await run(`${portfolio} --json`)) as Portfolio;
-      expect(facilityLoans).to.have.length(1);
+      // The operator is also the borrower of the world's own loan.
+      expect(facilityLoans!.map((one) => one.facility)).to.have.members([
+        world.deployment.facilities[0]!.address,
+        facility,
+      ]);
+      const own = facilityLoans!.find((one) => one.facility === facility)!;
       // This is the coupon of 10 %. The proposal's effective rate also counts the fees.
-      expect(facilityLoans![0]).to.include({ facility, rateBps: 1_000 });
-      const owedAssets = BigInt(facilityLoans![0]!.owedAssets);
+      expect(own.rateBps).to.equal(1_000);
+      const owedAssets = facilityLoans!.reduce((sum, one) => sum + BigInt(one.owedAssets), 0n);
       // The oracles keep making blocks, so the contract can be some seconds of interest ahead.
-      const aheadAssets = (await as(lessee).facility(facility).owedAssets(0)) - owedAssets;
+      const aheadAssets = (await as(lessee).facility(facility).owedAssets(0)) - BigInt(own.owedAssets);
       expect(Number(aheadAssets)).to.be.within(0, Number(USD));
       expect(wealth[0]!.netValueAssets).to.equal(
         String(BigInt(wealth[0]!.netAssets!) + (await balance()) - owedAssets),
