@@ -55,6 +55,9 @@ const PROMPT_DAYS = 11;
 /** How long before an invoice is due a lessee pays, and how far from the start or end of its last month it buys. */
 const [PAY_BEFORE_SEC, BUY_SEC] = [120, 1800];
 
+/** After reports, the meters of so long ago are Final. */
+const FINAL_SEC = 2 * DAY_SEC;
+
 /** Of the longest month. */
 const MONTH_HOUR_COUNT = 744;
 
@@ -234,6 +237,11 @@ export function tenantsOf(
         one.isDefaulted = (await readLease(one)).status.isInDefault;
         if (one.isDefaulted) story.push(`${nameOf(one.leaseIndex)} is in default, and its lease ends`);
       }
+      // A default cuts a period short. Its invoice frees the lot for the agent's offer, so it does not wait for the month.
+      const finalAt = BigInt(chain.nowAt() - FINAL_SEC);
+      for (const one of tenancies.filter((tenancy) => tenancy.isDefaulted && !isOver(tenancy)))
+        for await (const { meterTimesAt } of duePeriods(keeper, one.leaseId, await readLease(one), finalAt))
+          await invoice(one, month, meterTimesAt);
       // No lot is let in enforcement.
       const state = FACILITY_STATES[Number(await keeper.facility(payee).state())];
       for (const relet of state === "Enforcement" ? [] : relets) {

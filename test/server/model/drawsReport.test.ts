@@ -124,8 +124,11 @@ describe("The report on a deal with draws", () => {
   });
 
   it("keeps the plan's loss of one draw that a delay would lower", () => {
-    const { planned, late } = report(COMMON_END, flatCurves);
-    expect(late!.deliveries[1]).to.include({ worstLoss: planned.deliveries[1]!.worstLoss, isAsPlanned: true });
+    // If late, the last draw matures after two months, so it is enforced before interest has used up its reserve.
+    const unpaid = Object.fromEntries([0, 1, 2].map((lot) => [`lots/${lot}/lease/prepayment`, undefined]));
+    const changes = { ...flatCurves, ...unpaid, policy: undefined, termMonths: 15, reserveMonths: 12 };
+    const { planned, late } = report(COMMON_END, changes);
+    expect(late!.deliveries[2]).to.include({ worstLoss: planned.deliveries[2]!.worstLoss, isAsPlanned: true });
   });
 
   it("names a debt that still passes when it moves a fixed fee between the draws", () => {
