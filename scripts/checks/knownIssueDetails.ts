@@ -78,7 +78,7 @@ export const ISSUE_DETAILS: Readonly<Record<number, IssueDetails>> = {
   },
   5: {
     place: "Covenants.accelerate",
-    move: "A borrower pays itself the scheduled rent, so that no covenant is breached, and stops when the collateral covers least.",
+    move: "A borrower pays itself just enough rent to avoid a default and a lasting breach, and stops when the collateral covers least.",
     bound: "the gap, and what a sale brings less than book value",
     reason: "only a smaller loan ends it, and an issuer can accept the gap in the prospectus",
     shownBy: [[CLOCKS, "its gap stays a risk"]],

@@ -50,9 +50,18 @@ export function measureOfferedGap(offer: Offer, partCount = PART_COUNT): Gap {
     fromAt: fundedAt,
     nextIndex: 0,
     ...scaleDebt(terms, partCount),
-    bookAssetsAt: (timeAt) => sum(lots.map((lot) => lot.bookAssetsAt(timeAt))),
-    rents: lots.flatMap(({ rents, isRated }) => (isRated ? rents : [])),
+    ...sumSecurity(lots),
   });
+}
+
+/** What lots give a loan's lenders. A lessee can take its lot at its option's price, however low that is. */
+export function sumSecurity(lots: readonly OfferedLot[]): Pick<GapInputs, "bookAssetsAt" | "rents"> {
+  const countLot = ({ bookAssetsAt, optionAssets }: OfferedLot, timeAt: bigint) =>
+    optionAssets === undefined ? bookAssetsAt(timeAt) : min(bookAssetsAt(timeAt), optionAssets);
+  return {
+    bookAssetsAt: (timeAt) => sum(lots.map((lot) => countLot(lot, timeAt))),
+    rents: lots.flatMap(({ rents, isRated }) => (isRated ? rents : [])),
+  };
 }
 
 /** The largest debt of a loan's shape that has no gap, rounded down; 0 if there is none. */
@@ -97,8 +106,8 @@ function judgeGap(offer: Offer, acceptedAssets: bigint): Refusal[] {
   const isUnrated = offer.lots.some(({ rents, isRated }) => !isRated && rents.length > 0);
   return [
     new Refusal("Deal_Gap", {
-      en: `The loan has a gap of ${amount}${acceptedAssets > 0n ? `, but only ${money(acceptedAssets)} is accepted` : ""}. If the borrower stops paying on ${day}, it owes ${owed} at a sale ${GAP_DAYS} days later, and the reserve, the book value and rated lessees' listed rent cover ${cover}. ${lower.en}${isUnrated ? " Or have the lessees rated, so that their rent counts." : ""} To go on with the gap, write ${field} into the deal file and submit it as an application; its prospectus then states the gap first.`,
-      ja: `この融資には${amount}の担保不足があります${acceptedAssets > 0n ? `が、承諾済みの額は${money(acceptedAssets)}です` : ""}。借り手が${day}に支払いを止めると、${GAP_DAYS}日後の売却時の債務は${owed}となり、準備金、簿価、格付けのあるリース先の対象賃料で賄えるのは${cover}です。${lower.ja}${isUnrated ? "リース先が格付けを取得すれば、その賃料も算入されます。" : ""}担保不足のまま進めるには、案件ファイルに${field}と記載して申請してください。目論見書の冒頭に担保不足が記載されます。`,
+      en: `The loan has a gap of ${amount}${acceptedAssets > 0n ? `, but only ${money(acceptedAssets)} is accepted` : ""}. If the borrower stops paying on ${day}, it owes ${owed} at a sale ${GAP_DAYS} days later, and the reserve, the hardware and rated lessees' listed rent cover ${cover}. ${lower.en}${isUnrated ? " Or have the lessees rated, so that their rent counts." : ""} To go on with the gap, write ${field} into the deal file and submit it as an application; its prospectus then states the gap first.`,
+      ja: `この融資には${amount}の担保不足があります${acceptedAssets > 0n ? `が、承諾済みの額は${money(acceptedAssets)}です` : ""}。借り手が${day}に支払いを止めると、${GAP_DAYS}日後の売却時の債務は${owed}となり、準備金、ハードウェア、格付けのあるリース先の対象賃料で賄えるのは${cover}です。${lower.ja}${isUnrated ? "リース先が格付けを取得すれば、その賃料も算入されます。" : ""}担保不足のまま進めるには、案件ファイルに${field}と記載して申請してください。目論見書の冒頭に担保不足が記載されます。`,
     }),
   ];
 }

@@ -1,4 +1,4 @@
-import { max, min, sum } from "../protocol/bigints.ts";
+import { max, min, minus, sum } from "../protocol/bigints.ts";
 import { DAY_SEC, YEAR_SEC } from "../protocol/seconds.ts";
 import { BPS } from "../protocol/units.ts";
 import { dateAt } from "./dates.ts";
@@ -6,8 +6,8 @@ import { ceilDiv, leftAfter, type Schedule } from "./schedule.ts";
 import { reserveDue } from "./steps.ts";
 import type { ClassTerms, FacilityTerms } from "./types.ts";
 
-// The gap of a loan is what its lenders lack if the borrower pays as scheduled, and stops when the collateral covers
-// least. No covenant prevents that, so only the loan's size can. On each date it is:
+// The gap of a loan is what its lenders lack if the borrower pays only what avoids a default, and stops when the
+// collateral covers least. No covenant prevents that, so only the loan's size can. On each date it is:
 //
 //   debt + 270 days' interest − reserve − book value 270 days later − (rated lessees' listed rent to come − senior fees)
 
@@ -25,7 +25,7 @@ export interface GapInputs {
   readonly seniors: readonly { readonly outstandingAssets: bigint; readonly schedule: Schedule }[];
   /** What the reserve holds. Rent that would fill it later does not count. */
   readonly reserveAssets: bigint;
-  /** The book value of all lots. */
+  /** The book value of all lots, each at most at the price of its lessee's option. */
   readonly bookAssetsAt: (timeAt: bigint) => bigint;
   /** The unpaid months of rated lessees' listed leases, each at its end and after the largest credits. */
   readonly rents: readonly { readonly endAt: bigint; readonly assets: bigint }[];
@@ -44,10 +44,12 @@ export interface Gap {
 }
 
 export function measureGap(inputs: GapInputs): Gap {
-  const { terms, fromAt, nextIndex } = inputs;
-  let widest = measureAfter(inputs, nextIndex - 1, fromAt);
+  const { terms, fromAt, nextIndex, seniors } = inputs;
+  let debts = seniors.map(({ outstandingAssets }) => outstandingAssets);
+  let widest = measureAfter(inputs, debts, nextIndex - 1, fromAt);
   for (let index = nextIndex; index < countDates(terms) - 1; index++) {
-    const gap = measureAfter(inputs, index, max(fromAt, dateAt(terms, index)));
+    debts = payLeast(inputs, debts, index);
+    const gap = measureAfter(inputs, debts, index, max(fromAt, dateAt(terms, index)));
     if (gap.debtAssets > 0n && gap.assets > widest.assets) widest = gap;
   }
   return widest;
@@ -59,11 +61,8 @@ export function countDates({ classes }: FacilityTerms): number {
 }
 
 /** The gap if the date of this index is the last that the borrower pays. */
-function measureAfter(inputs: GapInputs, index: number, at: bigint): Gap {
-  const { terms, seniors, nextIndex } = inputs;
-  const debts = seniors.map(({ outstandingAssets, schedule }, place) =>
-    index < nextIndex ? outstandingAssets : min(outstandingAssets, findLeft(terms.classes[place]!, schedule, index)),
-  );
+function measureAfter(inputs: GapInputs, debts: readonly bigint[], index: number, at: bigint): Gap {
+  const { terms } = inputs;
   const debtAssets = sum(debts);
   const yearly = sum(debts.map((assets, place) => assets * findHighestCouponBps(terms, terms.classes[place]!)));
   const interestAssets = ceilDiv(yearly * GAP_SEC, BPS * BigInt(YEAR_SEC));
@@ -74,10 +73,30 @@ function measureAfter(inputs: GapInputs, index: number, at: bigint): Gap {
   return { assets, at, debtAssets, interestAssets, reserveAssets, bookAssets, rentAssets };
 }
 
-/** A sequential class has no schedule. The test of the cover counts its principal in equal parts, and so does this. */
-function findLeft({ principalKind, termMonthCount }: ClassTerms, schedule: Schedule, index: number): bigint {
-  if (principalKind !== "Sequential") return leftAfter(schedule, index);
-  return ceilDiv(schedule.startAssets * BigInt(Math.max(0, termMonthCount - 1 - index)), BigInt(termMonthCount));
+/**
+ * The most that each class is owed after a date. The firm rent pays the classes in order. Beyond that, the borrower pays
+ * only what a default enforces: a class that matures, and the interest and instalments of the first class that is owed
+ * anything. A sequential class has no instalments, and behind another class it need not get any principal.
+ */
+function payLeast({ terms, seniors, rents, fromAt, nextIndex }: GapInputs, debts: readonly bigint[], index: number) {
+  const dueAt = dateAt(terms, index);
+  const sinceAt = index === nextIndex ? fromAt : dateAt(terms, index - 1);
+  const own = rents.filter(({ endAt }) => endAt <= dueAt && (index === nextIndex || endAt > sinceAt));
+  let cashAssets = max(0n, deductFees(terms, sum(own.map(({ assets }) => assets))));
+  let isFirst = true;
+  return debts.map((assets, place) => {
+    const one = terms.classes[place]!;
+    const yearly = assets * findHighestCouponBps(terms, one);
+    const owedAssets = assets + ceilDiv(yearly * minus(dueAt, sinceAt), BPS * BigInt(YEAR_SEC));
+    const isSequential = one.principalKind === "Sequential";
+    const dueLeftAssets = isSequential && !isFirst ? assets : min(assets, leftAfter(seniors[place]!.schedule, index));
+    const paidAssets = min(cashAssets, owedAssets - dueLeftAssets);
+    cashAssets -= paidAssets;
+    const enforcedAssets = !isFirst ? owedAssets : isSequential ? assets : dueLeftAssets;
+    const leftAssets = index >= one.termMonthCount - 1 ? 0n : min(owedAssets - paidAssets, enforcedAssets);
+    isFirst &&= leftAssets === 0n;
+    return leftAssets;
+  });
 }
 
 /** A floating index counts at its cap, and a ratchet at its highest margin. */

@@ -3,10 +3,10 @@ import { LRUCache } from "lru-cache";
 import { readOfferedLot } from "../../actions/sponsor/creationChecks.ts";
 import { atMost } from "../../chain/atMost.ts";
 import type { BlockRow } from "../../chain/events.ts";
+import { sumSecurity } from "../../model/debtLimits.ts";
 import { measureGap } from "../../model/loanGap.ts";
 import { scheduleOf } from "../../model/schedule.ts";
 import { replayFor } from "../../older/replay.ts";
-import { sum } from "../../protocol/bigints.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { PAYING_STATES } from "../../protocol/deal.ts";
 import { GAP_ISSUES } from "../../protocol/financing/knownIssues.ts";
@@ -67,8 +67,7 @@ async function hasGap(view: InView, contractsAfter: ContractsAfter, facility: Fa
     nextIndex: facility.paymentCount,
     seniors: (isDrawn ? classes : planned).slice(0, -1),
     reserveAssets: isDrawn ? reserveAssets : terms.initialReserveAssets,
-    bookAssetsAt: (timeAt) => sum(lots.map((lot) => lot.bookAssetsAt(timeAt))),
-    rents: lots.flatMap(({ rents, isRated }) => (isRated ? rents : [])),
+    ...sumSecurity(lots),
   });
   return gap.assets > 0n;
 }

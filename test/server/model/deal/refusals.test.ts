@@ -72,9 +72,30 @@ describe("The gap of a loan", () => {
     expect(Number(interestAssets) / Number(debtAssets)).to.be.closeTo((0.2 * 270) / 365, 1e-9);
   });
 
-  it("takes a sequential tranche for repaid in equal parts, and not at once", () => {
-    const amortised = (amortisation: string) => measure(hourly({ senior: { amortisation }, termMonths: 120 }));
-    expect(amortised("sequential")).to.be.above(0).and.closeTo(amortised("linear"), 1);
+  it("takes a sequential tranche for repaid only as far as listed rent repays it", () => {
+    const senior = { amortisation: "sequential" };
+    expect(measure(hourly())).to.equal(0);
+    expect(measure(hourly({ senior })))
+      .to.be.above(3e6)
+      .and.equal(measure(hourly({ senior: { amortisation: "balloon" } })));
+    expect(measure(loan({ senior }))).to.equal(0);
+  });
+
+  it("does the same for a junior tranche, which cannot default while the one above it is owed", () => {
+    const classes = ["4.5m", "2m"].map((principal) => ({
+      ...TEMPLATE.classes[0],
+      name: principal[0] === "4" ? "A" : "B",
+      principal,
+    }));
+    expect(measure({ ...hourly(), classes })).to.be.above(500_000);
+    expect(measure({ ...loan(), classes })).to.equal(0);
+  });
+
+  it("counts a lot for no more than its lessee's option", () => {
+    const optioned = (price: string) => measure(loan({ senior: { balloon: "2m" }, lease: { purchase: price } }));
+    expect(optioned("3m")).to.equal(0);
+    expect(optioned("1m")).to.be.above(500_000);
+    expect(optioned("100,000") - optioned("1m")).to.be.closeTo(900_000, 1);
   });
 });
 
