@@ -29,11 +29,20 @@ export const AGENT_SELECTORS = DELAYED_FUNCTIONS.map((name) => INTERFACES.facili
 export const READ_DATA_LENGTH = 2 + 8 + 2 * 64;
 
 /** Those that are likeliest to take effect come first. */
-export const VERDICTS = ["Passes", "Standstill", "Unknown", "Refused", "NoRole", "TooFar", "Malformed"] as const;
+export const VERDICTS = [
+  "Passes",
+  "Standstill",
+  "StaleValue",
+  "Unknown",
+  "Refused",
+  "NoRole",
+  "TooFar",
+  "Malformed",
+] as const;
 
 export interface Verdict {
   readonly kind: (typeof VERDICTS)[number];
-  /** The facility's error, with `Standstill` and `Refused`. */
+  /** The facility's error, with `Standstill`, `StaleValue` and `Refused`. */
   readonly refusal?: Refusal;
 }
 
@@ -74,7 +83,7 @@ export function decodeAgentCall(data: string): AgentCall | undefined {
 
 /** Whether the administrator should cancel a call. One that could not be tried is not taken for sound. */
 export function mustCancel({ kind }: Pick<Verdict, "kind">): boolean {
-  return kind !== "Passes" && kind !== "Standstill";
+  return kind !== "Passes" && kind !== "Standstill" && kind !== "StaleValue";
 }
 
 /** Whether a call may be executed within days, as far as is known. */
@@ -172,7 +181,9 @@ export async function tryAgentCall(
     const outcome = (await runForOutcomes(ethCall, calls, { block, isStatic: false, overrides }))?.at(-1);
     if (outcome?.isSuccess === true || outcome?.data === PAYING) return { kind: "Passes" };
     const refusal = outcome && explainRevert(makeError("reverted", "CALL_EXCEPTION", { data: outcome.data } as never));
-    return refusal === undefined ? { kind: "Unknown" } : { kind: "Refused", refusal };
+    if (refusal === undefined) return { kind: "Unknown" };
+    // A facility asks for the value last, once the breach has outlasted its cure. Any rating or payment date voids a value.
+    return { kind: refusal.code === "Facility_StaleValue" ? "StaleValue" : "Refused", refusal };
   };
   const today = await run(call);
   if (today.refusal?.code !== "Facility_Standstill") return today;

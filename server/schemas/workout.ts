@@ -88,7 +88,7 @@ export const ScheduledCallSchema = Type.Object(
     readyAt: time("from when it can be executed"),
     expiresAt: UnixTime,
     verdict: {
-      ...oneOf(["Passes", "Standstill", "Unknown", "Refused", "NoRole", "TooFar", "Malformed"]),
+      ...oneOf(["Passes", "Standstill", "StaleValue", "Unknown", "Refused", "NoRole", "TooFar", "Malformed"]),
       description: "whether it could be executed today if its delay were over",
     },
     refusalCode: orNull(Type.String({ description: "the error with which the facility would refuse it today" })),

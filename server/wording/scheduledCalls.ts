@@ -62,6 +62,10 @@ export function describeVerdict(kind: Verdict["kind"], code?: string | null): Te
       en: "A standstill holds it back today, which the agent can end at once.",
       ja: "現時点ではスタンドスティルにより実行できませんが、担保エージェントは直ちにこれを終了できます。",
     },
+    StaleValue: {
+      en: "The breach has outlasted its cure period. The next appraisal decides whether the facility accepts the call.",
+      ja: "違反は治癒期間を過ぎています。案件がこの呼び出しを受け付けるかどうかは、次の評価で決まります。",
+    },
     TooFar: {
       en: "It is due in more than eight days, so it could later be used without fresh notice.",
       ja: "実行可能になるのが8日より先のため、後に改めて予告されることなく使われるおそれがあります。",

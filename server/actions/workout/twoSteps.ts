@@ -229,7 +229,7 @@ async function demandAccepted<Made extends AgentCall>(
   occasion: Occasion<Made>,
 ): Promise<boolean> {
   const { kind, refusal } = await askFacility(context, occasion.facility, occasion.call);
-  if (kind !== "Refused") return kind === "Standstill";
+  if (kind !== "Refused" && kind !== "StaleValue") return kind === "Standstill";
   verb.explain(refusal!, occasion);
   throw inAsset(refusal, occasion.unit);
 }
