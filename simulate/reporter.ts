@@ -17,6 +17,9 @@ import type { Scenario } from "./scenario.ts";
 import type { Stage } from "./stage.ts";
 import { calendarOf, later } from "../server/model/dealTerms.ts";
 
+/** Reports come in batches of three days, so a meter is certainly Final after so many days. */
+export const FINAL_DAYS = 4;
+
 /** A report is refused after three days, so one transaction carries at most three days of reports. */
 const BATCH_SEC = 3 * DAY_SEC;
 /** How many batches are signed ahead of the chain. */

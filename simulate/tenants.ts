@@ -14,7 +14,7 @@ import { withSign } from "./prices.ts";
 import { fund, POCKET_ASSETS, type Scene, type Stage } from "./stage.ts";
 import { calendarOf, later } from "../server/model/dealTerms.ts";
 import type { Rates } from "./rates.ts";
-import type { Reporter } from "./reporter.ts";
+import { FINAL_DAYS, type Reporter } from "./reporter.ts";
 
 /** A lease on the chain, and what its lessee still owes. */
 interface Tenancy {
@@ -54,9 +54,6 @@ export interface Tenants {
 const PROMPT_DAYS = 11;
 /** How long before an invoice is due a lessee pays, and how far from the start or end of its last month it buys. */
 const [PAY_BEFORE_SEC, BUY_SEC] = [120, 1800];
-
-/** After reports, the meters of so long ago are Final. */
-const FINAL_SEC = 2 * DAY_SEC;
 
 /** Of the longest month. */
 const MONTH_HOUR_COUNT = 744;
@@ -238,7 +235,7 @@ export function tenantsOf(
         if (one.isDefaulted) story.push(`${nameOf(one.leaseIndex)} is in default, and its lease ends`);
       }
       // A default cuts a period short. Its invoice frees the lot for the agent's offer, so it does not wait for the month.
-      const finalAt = BigInt(chain.nowAt() - FINAL_SEC);
+      const finalAt = BigInt(chain.nowAt() - FINAL_DAYS * DAY_SEC);
       for (const one of tenancies.filter((tenancy) => tenancy.isDefaulted && !isOver(tenancy)))
         for await (const { meterTimesAt } of duePeriods(keeper, one.leaseId, await readLease(one), finalAt))
           await invoice(one, month, meterTimesAt);

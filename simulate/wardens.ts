@@ -9,13 +9,11 @@ import { playAgent } from "./agent.ts";
 import { biddersOf } from "./bidders.ts";
 import type { Standing } from "./books.ts";
 import { callerOf } from "./caller.ts";
-import type { Reporter } from "./reporter.ts";
+import { FINAL_DAYS, type Reporter } from "./reporter.ts";
 import { conductOf, type Scenario } from "./scenario.ts";
 import type { Stage } from "./stage.ts";
 import type { Tenants } from "./tenants.ts";
 
-/** Reports come in batches of three days, so a midnight is certainly Final after so many days. */
-const FINAL_DAYS = 4;
 /** The time over which the working share of a lot is measured. */
 const OBSERVED_SEC = 28 * DAY_SEC;
 
