@@ -1,9 +1,11 @@
 import { max, min, minus, sum } from "../protocol/bigints.ts";
+import { counted } from "../protocol/plural.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { DAY_SEC, YEAR_SEC } from "../protocol/seconds.ts";
 import { BPS } from "../protocol/units.ts";
 import { dateAt } from "./dates.ts";
-import { countDates, deductFees, GAP_DAYS, measureGap, type Gap, type GapInputs } from "./loanGap.ts";
+import { MIN_AUCTION_DAYS, MIN_FLOOR_BPS } from "./deal/sale.ts";
+import { countDates, deductFees, measureGap, type Gap, type GapInputs } from "./loanGap.ts";
 import { dayText, wholeText } from "./risk/figureWords.ts";
 import { ceilDiv, leftAfter, scheduleOf } from "./schedule.ts";
 import type { FacilityTerms } from "./types.ts";
@@ -20,6 +22,8 @@ export interface OfferedLot {
   readonly bookAssetsAt: (timeAt: bigint) => bigint;
   /** The months that its listed lease must pay, after the largest credits. */
   readonly rents: GapInputs["rents"];
+  /** All months for which that lease can keep the lot from a buyer, with its renewal. */
+  readonly boundMonths: GapInputs["rents"];
   readonly isRated: boolean;
   /** The price of that lease's option, without any rent that `rents` has too. */
   readonly optionAssets: bigint | undefined;
@@ -50,17 +54,40 @@ export function measureOfferedGap(offer: Offer, partCount = PART_COUNT): Gap {
     fromAt: fundedAt,
     nextIndex: 0,
     ...scaleDebt(terms, partCount),
-    ...sumSecurity(lots),
+    ...sumSecurity(terms, lots),
   });
 }
 
 /** What lots give a loan's lenders. A lessee can take its lot at its option's price, however low that is. */
-export function sumSecurity(lots: readonly OfferedLot[]): Pick<GapInputs, "bookAssetsAt" | "rents"> {
-  const countLot = ({ bookAssetsAt, optionAssets }: OfferedLot, timeAt: bigint) =>
-    optionAssets === undefined ? bookAssetsAt(timeAt) : min(bookAssetsAt(timeAt), optionAssets);
-  return {
-    bookAssetsAt: (timeAt) => sum(lots.map((lot) => countLot(lot, timeAt))),
-    rents: lots.flatMap(({ rents, isRated }) => (isRated ? rents : [])),
+export function sumSecurity(
+  terms: FacilityTerms,
+  lots: readonly OfferedLot[],
+): Pick<GapInputs, "bookAssetsAt" | "rents"> {
+  const rents = lots.map((lot) => (lot.isRated ? lot.rents : []));
+  const counters = lots.map((lot, index) => {
+    const countAt = countHardware(terms, lot, rents[index]!);
+    return (timeAt: bigint) => min(countAt(timeAt), lot.optionAssets ?? countAt(timeAt));
+  });
+  return { bookAssetsAt: (timeAt) => sum(counters.map((countAt) => countAt(timeAt))), rents: rents.flat() };
+}
+
+/**
+ * What a lot brings at a time, beside the `firm` rent, which is counted already. A listed lease binds the buyer, and its lessee
+ * chooses the month in which it ends. So this is the least that the rent until any such month and the book value then bring.
+ */
+function countHardware({ fees }: FacilityTerms, lot: OfferedLot, firm: OfferedLot["rents"]) {
+  const netBps = minus(BPS, sum(fees.map(({ collectionsBps }) => collectionsBps)));
+  const firmUntilAt = firm.at(-1)?.endAt ?? 0n;
+  const months = lot.boundMonths.map((month) => ({ ...month, bookAssets: lot.bookAssetsAt(month.endAt) }));
+  return (timeAt: bigint) => {
+    let leastAssets = lot.bookAssetsAt(timeAt);
+    let rentAssets = -sum(firm.map(({ endAt, assets }) => (endAt > timeAt ? assets : 0n)));
+    for (const { endAt, assets, bookAssets } of months) {
+      if (endAt <= timeAt) continue;
+      rentAssets += assets;
+      if (endAt >= firmUntilAt) leastAssets = min(leastAssets, bookAssets + (rentAssets * netBps) / BPS);
+    }
+    return leastAssets;
   };
 }
 
@@ -72,14 +99,15 @@ export function findGaplessDebt(offer: Offer): bigint {
 /** What a gap means for the lenders. `amount` is its size in words. */
 export function describeGap(amount: string): { en: string; ja: string } {
   return {
-    en: `This loan has a gap of up to ${amount}. If the borrower stops paying or diverts its revenue, the lenders can lose that much, even if the hardware is sold at book value within ${GAP_DAYS} days. They lose more in a weak market. No covenant prevents this.`,
-    ja: `この融資には最大${amount}の担保不足があります。借り手が支払いを止めるか収入を流用した場合、${GAP_DAYS}日以内にハードウェアを簿価で売却できても、貸し手はこの額を失うことがあります。市況が悪ければ損失はさらに大きくなります。コベナンツでは防げません。`,
+    en: `This loan has a gap of up to ${amount}. If the borrower stops paying or diverts its revenue, the lenders can lose that much, even if the hardware is sold at book value. They lose more in a weak market. No covenant prevents this.`,
+    ja: `この融資には最大${amount}の担保不足があります。借り手が支払いを止めるか収入を流用した場合、ハードウェアを簿価で売却できても、貸し手はこの額を失うことがあります。市況が悪ければ損失はさらに大きくなります。コベナンツでは防げません。`,
   };
 }
 
-function judgeCovenants({ covenants }: FacilityTerms): Refusal[] {
+function judgeCovenants({ covenants, auction }: FacilityTerms): Refusal[] {
   const [ltv, cureDays] = [Number(covenants.maxLtvBps) / 100, Math.ceil(Number(covenants.covenantCureSec) / DAY_SEC)];
   const most = MAX_LTV_BPS / 100;
+  const [floor, auctionDays] = [Number(auction.floorBps) / 100, Math.ceil(Number(auction.durationSec) / DAY_SEC)];
   return [
     (ltv === 0 || ltv > most) &&
       new Refusal("Deal_LtvLimit", {
@@ -91,6 +119,11 @@ function judgeCovenants({ covenants }: FacilityTerms): Refusal[] {
         en: `The borrower has ${cureDays} days to cure a breach, in which the agent cannot enforce the loan. Set covenants.covenantCureDays to ${MAX_CURE_DAYS} or less.`,
         ja: `コベナンツ違反の是正期間が${cureDays}日あり、その間は担保エージェントが実行できません。covenants.covenantCureDaysを${MAX_CURE_DAYS}以下にしてください。`,
       }),
+    (auction.durationSec > MIN_AUCTION_DAYS * DAY_SEC || auction.floorBps > MIN_FLOOR_BPS) &&
+      new Refusal("Deal_SlowAuction", {
+        en: `The agent could lower an auction's price only to ${floor}% in ${counted(auctionDays, "day")}, so the price would trail the ageing hardware while the lenders wait. Set auction.days to ${MIN_AUCTION_DAYS} and auction.floorBps to ${MIN_FLOOR_BPS / 100}%, or leave both out.`,
+        ja: `担保エージェントはオークションの価格を${auctionDays}日間で${floor}%までしか下げられず、価格がハードウェアの減価に追いつきません。auction.daysを${MIN_AUCTION_DAYS}、auction.floorBpsを${MIN_FLOOR_BPS / 100}%にするか、どちらも省いてください。`,
+      }),
   ].filter((refusal) => refusal !== false);
 }
 
@@ -99,6 +132,7 @@ function judgeGap(offer: Offer, acceptedAssets: bigint): Refusal[] {
   if (gap.assets <= acceptedAssets) return [];
   const money = (assets: bigint) => showUp(offer, assets);
   const [amount, day] = [money(gap.assets), dayText(gap.at)];
+  const dayCount = Number(gap.saleSec / BigInt(DAY_SEC));
   const owed = money(gap.debtAssets + gap.interestAssets);
   const cover = money(minus(gap.debtAssets + gap.interestAssets, gap.assets));
   const field = `"acceptedGap": "${ceilDiv(gap.assets, unitOf(offer))}"`;
@@ -106,8 +140,8 @@ function judgeGap(offer: Offer, acceptedAssets: bigint): Refusal[] {
   const isUnrated = offer.lots.some(({ rents, isRated }) => !isRated && rents.length > 0);
   return [
     new Refusal("Deal_Gap", {
-      en: `The loan has a gap of ${amount}${acceptedAssets > 0n ? `, but only ${money(acceptedAssets)} is accepted` : ""}. If the borrower stops paying on ${day}, it owes ${owed} at a sale ${GAP_DAYS} days later, and the reserve, the hardware and rated lessees' listed rent cover ${cover}. ${lower.en}${isUnrated ? " Or have the lessees rated, so that their rent counts." : ""} To go on with the gap, write ${field} into the deal file and submit it as an application; its prospectus then states the gap first.`,
-      ja: `この融資には${amount}の担保不足があります${acceptedAssets > 0n ? `が、承諾済みの額は${money(acceptedAssets)}です` : ""}。借り手が${day}に支払いを止めると、${GAP_DAYS}日後の売却時の債務は${owed}となり、準備金、ハードウェア、格付けのあるリース先の対象賃料で賄えるのは${cover}です。${lower.ja}${isUnrated ? "リース先が格付けを取得すれば、その賃料も算入されます。" : ""}担保不足のまま進めるには、案件ファイルに${field}と記載して申請してください。目論見書の冒頭に担保不足が記載されます。`,
+      en: `The loan has a gap of ${amount}${acceptedAssets > 0n ? `, but only ${money(acceptedAssets)} is accepted` : ""}. If the borrower stops paying on ${day}, it owes ${owed} at a sale ${counted(dayCount, "day")} later, and the reserve, the hardware and rated lessees' listed rent cover ${cover}. ${lower.en}${isUnrated ? " Or have the lessees rated, so that their rent counts." : ""} To go on with the gap, write ${field} into the deal file and submit it as an application; its prospectus then states the gap first.`,
+      ja: `この融資には${amount}の担保不足があります${acceptedAssets > 0n ? `が、承諾済みの額は${money(acceptedAssets)}です` : ""}。借り手が${day}に支払いを止めると、${dayCount}日後の売却時の債務は${owed}となり、準備金、ハードウェア、格付けのあるリース先の対象賃料で賄えるのは${cover}です。${lower.ja}${isUnrated ? "リース先が格付けを取得すれば、その賃料も算入されます。" : ""}担保不足のまま進めるには、案件ファイルに${field}と記載して申請してください。目論見書の冒頭に担保不足が記載されます。`,
     }),
   ];
 }
@@ -160,7 +194,9 @@ function measureUnpaid({ terms, fundedAt, lots, indexBps }: Offer, partCount: bi
     fromAt = dueAt;
   }
   const lastAssets = sum(seniors.map(({ schedule }) => leftAfter(schedule, schedule.leftAssets.length - 2)));
-  const hardwareAssets = sum(lots.map((lot) => lot.optionAssets ?? lot.bookAssetsAt(dateAt(terms, dateCount - 1))));
+  const hardwareAssets = sum(
+    lots.map((lot) => lot.optionAssets ?? countHardware(terms, lot, lot.rents)(dateAt(terms, dateCount - 1))),
+  );
   return minus(sum(debts), reserveAssets + min(lastAssets, hardwareAssets));
 }
 

@@ -9,11 +9,10 @@ import type { ClassTerms, FacilityTerms } from "./types.ts";
 // The gap of a loan is what its lenders lack if the borrower pays only what avoids a default, and stops when the
 // collateral covers least. No covenant prevents that, so only the loan's size can. On each date it is:
 //
-//   debt + 270 days' interest − reserve − book value 270 days later − (rated lessees' listed rent to come − senior fees)
+//   debt + interest until the sale − reserve − hardware at the sale − (rated lessees' listed rent to come − senior fees)
 
-/** The time that a default, the enforcement and a sale take. */
-export const GAP_DAYS = 270;
-const GAP_SEC = BigInt(GAP_DAYS * DAY_SEC);
+/** The time that a default, the enforcement and a sale take, unless the loan's terms make it longer. */
+const LEAST_SALE_SEC = BigInt(270 * DAY_SEC);
 
 /** A loan at one time, from a deal file or from the chain. Amounts are base units of its token. */
 export interface GapInputs {
@@ -25,7 +24,7 @@ export interface GapInputs {
   readonly seniors: readonly { readonly outstandingAssets: bigint; readonly schedule: Schedule }[];
   /** What the reserve holds. Rent that would fill it later does not count. */
   readonly reserveAssets: bigint;
-  /** The book value of all lots, each at most at the price of its lessee's option. */
+  /** What the hardware of all lots brings at a time: see `sumSecurity`. */
   readonly bookAssetsAt: (timeAt: bigint) => bigint;
   /** The unpaid months of rated lessees' listed leases, each at its end and after the largest credits. */
   readonly rents: readonly { readonly endAt: bigint; readonly assets: bigint }[];
@@ -35,6 +34,8 @@ export interface GapInputs {
 export interface Gap {
   readonly assets: bigint;
   readonly at: bigint;
+  /** From then until the sale. */
+  readonly saleSec: bigint;
   readonly debtAssets: bigint;
   readonly interestAssets: bigint;
   readonly reserveAssets: bigint;
@@ -65,12 +66,33 @@ function measureAfter(inputs: GapInputs, debts: readonly bigint[], index: number
   const { terms } = inputs;
   const debtAssets = sum(debts);
   const yearly = sum(debts.map((assets, place) => assets * findHighestCouponBps(terms, terms.classes[place]!)));
-  const interestAssets = ceilDiv(yearly * GAP_SEC, BPS * BigInt(YEAR_SEC));
   const reserveAssets = min(inputs.reserveAssets, reserveDue(terms, debtAssets));
-  const bookAssets = inputs.bookAssetsAt(at + GAP_SEC);
-  const rentAssets = sumNetRent(inputs, index, at);
+  const reserveSec = yearly === 0n ? undefined : (reserveAssets * BPS * BigInt(YEAR_SEC)) / yearly;
+  const saleSec = max(
+    LEAST_SALE_SEC,
+    findDefaultAt(inputs, debts, index, reserveSec) + BigInt(terms.auction.durationSec) - at,
+  );
+  const interestAssets = ceilDiv(yearly * saleSec, BPS * BigInt(YEAR_SEC));
+  const bookAssets = inputs.bookAssetsAt(at + saleSec);
+  const rentAssets = sumNetRent(inputs, index, at, at + saleSec);
   const assets = debtAssets === 0n ? 0n : debtAssets + interestAssets - reserveAssets - bookAssets - rentAssets;
-  return { assets, at, debtAssets, interestAssets, reserveAssets, bookAssets, rentAssets };
+  return { assets, at, saleSec, debtAssets, interestAssets, reserveAssets, bookAssets, rentAssets };
+}
+
+/**
+ * When the loan defaults if nothing is paid after the date of this index. Without an instalment on the next date, that is
+ * only once the reserve has stopped paying the interest. `reserveSec` is undefined if there is no interest.
+ */
+function findDefaultAt({ terms, seniors }: GapInputs, debts: readonly bigint[], index: number, reserveSec?: bigint) {
+  const place = Math.max(
+    0,
+    debts.findIndex((assets) => assets > 0n),
+  );
+  const { principalKind, termMonthCount } = terms.classes[place]!;
+  const [nextAt, lastAt] = [dateAt(terms, index + 1), dateAt(terms, Math.max(index + 1, termMonthCount - 1))];
+  const isDue = principalKind !== "Sequential" && leftAfter(seniors[place]!.schedule, index + 1) < debts[place]!;
+  const missedAt = isDue ? nextAt : reserveSec === undefined ? lastAt : min(lastAt, nextAt + reserveSec);
+  return missedAt + BigInt(terms.covenants.interestCureSec);
 }
 
 /**
@@ -105,10 +127,10 @@ function findHighestCouponBps({ ratchet }: FacilityTerms, { couponBps, floating 
 }
 
 /** What the later dates leave of the rent after senior fees, until the sale or until the last rent. */
-function sumNetRent({ terms, rents, nextIndex }: GapInputs, lastIndex: number, at: bigint): bigint {
+function sumNetRent({ terms, rents, nextIndex }: GapInputs, lastIndex: number, at: bigint, saleAt: bigint): bigint {
   let left = lastIndex < nextIndex ? rents : rents.filter(({ endAt }) => endAt > at);
   let netAssets = 0n;
-  for (let index = lastIndex + 1; left.length > 0 || dateAt(terms, index) <= at + GAP_SEC; index++) {
+  for (let index = lastIndex + 1; left.length > 0 || dateAt(terms, index) <= saleAt; index++) {
     const dueAt = dateAt(terms, index);
     const rentAssets = sum(left.filter(({ endAt }) => endAt <= dueAt).map(({ assets }) => assets));
     left = left.filter(({ endAt }) => endAt > dueAt);

@@ -32,9 +32,11 @@ export function makeOffer(written: Deal): Offer {
     lots: deal.lots.map((lot, index) => {
       const aged = { ...lot, ageMonths: agedLots[index]!.ageMonths ?? 0 };
       const lease = deal.leases.find((one) => one.lot === index && one.pricing === "TakeOrPay");
+      const rents = lease === undefined ? [] : listFirmRents(deal, lease);
       return {
         bookAssetsAt: (timeAt) => BigInt(Math.floor(bookOf(deal, aged, Number(timeAt)))),
-        rents: lease === undefined ? [] : listFirmRents(deal, lease),
+        rents,
+        boundMonths: rents,
         isRated: lease?.unrated !== true,
         optionAssets: amountOf(deal, lease?.purchase ?? "0") || undefined,
       };

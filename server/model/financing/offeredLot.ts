@@ -15,11 +15,16 @@ export function offerLeasedLot(
   const cautious = { ...collateral, indexFactor: Math.min(1, collateral.indexFactor) };
   const firmBps = BigInt(Math.round(collateral.firmPart * 10_000));
   const { purchaseAssets = 0n, terminationFeeAssets = 0n } = lease?.terms.exit ?? {};
+  const countFirm = (months: OfferedLot["rents"]) =>
+    months
+      .filter(({ endAt }) => endAt > fundedAt)
+      .map(({ endAt, assets }) => ({ endAt, assets: (assets * firmBps) / 10_000n }));
   return {
     bookAssetsAt: (timeAt) => BigInt(Math.floor(bookValueAt(cautious, Number(timeAt)))),
-    rents: (lease === undefined ? [] : listBindingRents(lease))
-      .filter(({ endAt }) => endAt > fundedAt)
-      .map(({ endAt, assets }) => ({ endAt, assets: (assets * firmBps) / 10_000n })),
+    rents: countFirm(lease === undefined ? [] : listBindingRents(lease)),
+    boundMonths: countFirm(
+      lease === undefined ? [] : listMonths(lease, countMostMonths(lease)).slice(lease.settledCount),
+    ),
     isRated,
     optionAssets: purchaseAssets === 0n ? undefined : minus(purchaseAssets, terminationFeeAssets),
   };
@@ -28,12 +33,20 @@ export function offerLeasedLot(
 /** The months that a lessee cannot leave, and then the cheaper of leaving and staying. */
 function listBindingRents(lease: Letting): OfferedLot["rents"] {
   const { minPeriodCount, terminationFeeAssets } = lease.terms.exit;
-  const months = Array.from({ length: lease.periodCount }, (_, index) => ({
-    endAt: periodStartAt(lease, index + 1),
-    assets: rentAt(lease, index),
-  }));
+  const months = listMonths(lease, lease.periodCount);
   const firmCount = Math.max(minPeriodCount, lease.settledCount);
   const later = months.slice(firmCount);
   const exitAssets = min(terminationFeeAssets, sum(later.map(({ assets }) => assets)));
   return [...months.slice(lease.settledCount, firmCount), ...(later[0] ? [{ ...later[0], assets: exitAssets }] : [])];
+}
+
+function countMostMonths({ terms, periodCount, endAt }: Letting): number {
+  return endAt === undefined ? terms.periodCount + terms.exit.renewalPeriodCount : periodCount;
+}
+
+function listMonths(lease: Letting, length: number): OfferedLot["rents"] {
+  return Array.from({ length }, (_, index) => ({
+    endAt: periodStartAt(lease, index + 1),
+    assets: rentAt(lease, index),
+  }));
 }

@@ -67,7 +67,7 @@ async function hasGap(view: InView, contractsAfter: ContractsAfter, facility: Fa
     nextIndex: facility.paymentCount,
     seniors: (isDrawn ? classes : planned).slice(0, -1),
     reserveAssets: isDrawn ? reserveAssets : terms.initialReserveAssets,
-    ...sumSecurity(lots),
+    ...sumSecurity(terms, lots),
   });
   return gap.assets > 0n;
 }

@@ -167,7 +167,8 @@ describe("the loan on a leased lot", () => {
 
   it("stays below the price at which the lessee may buy the lot", () => {
     const loan = largestLoan(lotWith({ exit: { ...EXIT, purchaseAssets: 50_000n * USD } }));
-    expect(loan.dates[10]!.owedAssets).to.be.within(35_000n * USD, 40_000n * USD);
+    // The price must also cover the interest until a sale, or the loan would have a gap.
+    expect(loan.dates[10]!.owedAssets).to.be.within(30_000n * USD, 40_000n * USD);
   });
 
   it("gives each date one rent, whenever the lease began and the loan is asked for", () => {

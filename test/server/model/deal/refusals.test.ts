@@ -4,11 +4,14 @@ import { expect } from "chai";
 
 import { proposeCallPrices } from "../../../../server/model/call/callPrices.ts";
 import { dealIn, rulesOf } from "../../../../server/model/deal/application.ts";
-import { findDealGap } from "../../../../server/model/deal/gap.ts";
+import { findDealGap, makeOffer } from "../../../../server/model/deal/gap.ts";
 import { listRefusals } from "../../../../server/model/deal/refusals.ts";
 import { reviewedDeal, reviewOf } from "../../../../server/model/deal/review.ts";
 import { dealTemplate } from "../../../../server/model/deal/template.ts";
 import { parseDeal } from "../../../../server/model/dealFile.ts";
+import { measureOfferedGap } from "../../../../server/model/debtLimits.ts";
+import { offerLeasedLot } from "../../../../server/model/financing/offeredLot.ts";
+import { RESIDUAL_BPS } from "../../../../server/protocol/hardware/gpuModels.ts";
 import { DEAL_RULES } from "../../../../server/schemas/applications.ts";
 import type { Changes } from "./files.ts";
 
@@ -89,6 +92,63 @@ describe("The gap of a loan", () => {
     }));
     expect(measure({ ...hourly(), classes })).to.be.above(500_000);
     expect(measure({ ...loan(), classes })).to.equal(0);
+  });
+
+  it("counts a lot for no more than its buyer gets under a cheap listed lease, rated or not", () => {
+    const senior = { principal: "5.5m", balloon: "1.5m" };
+    const cheap = (rent: string, unrated: boolean) => ({ rentPerGpuHour: undefined, rent, months: 60, unrated });
+    expect(measure(hourly({ senior }))).to.equal(0);
+    expect(measure(loan({ senior, lease: { unrated: true } }))).to.equal(0);
+    expect(measure(loan({ senior, lease: cheap("1", true) }))).to.be.above(4e6);
+    const larger = { senior: { principal: "8.5m" }, lease: cheap("100,000", false), operatingCosts: undefined };
+    expect(measure(loan(larger))).to.be.above(1e6);
+  });
+
+  it("counts the months of a cheap renewal too", () => {
+    const offer = makeOffer(parse(loan({ senior: { principal: "5.5m", balloon: "1.5m" }, lease: { unrated: true } })));
+    const exit = { minPeriodCount: 6, noticeSec: 0n, terminationFeeAssets: 0n, purchaseAssets: 0n, renewalRentBps: 1n };
+    const collateral = {
+      cost: 10e12,
+      commissionedAt: Number(offer.fundedAt),
+      residualBps: RESIDUAL_BPS,
+      indexFactor: 1,
+      firmPart: 1,
+    };
+    const measureRenewed = (renewalPeriodCount: number) => {
+      const terms = {
+        startAt: offer.fundedAt,
+        periodCount: 6,
+        baseRentAssets: 448_512_000_000n,
+        exit: { ...exit, renewalPeriodCount },
+      };
+      const lease = {
+        terms,
+        periodCount: 6,
+        endAt: undefined,
+        isFixed: true,
+        settledCount: 0,
+        escrowAssets: 0n,
+        dueSec: 0n,
+      };
+      return measureOfferedGap({ ...offer, lots: [offerLeasedLot(collateral, lease, false, offer.fundedAt)] }).assets;
+    };
+    expect(measureRenewed(0)).to.be.at.most(0n);
+    expect(measureRenewed(54)).to.be.above(3n * 10n ** 12n);
+  });
+
+  it("waits longer for the sale if a large reserve or a long grace period puts the default off", () => {
+    const countDays = (changes: Changes) => Number(findDealGap(parse(hourly(changes)))!.saleSec) / 86_400;
+    const senior = { amortisation: "balloon" };
+    expect(countDays({ senior })).to.equal(270);
+    expect(countDays({ senior, reserveMonths: 18, lot: { residual: ["50%"] } })).to.be.closeTo(548 + 31 + 21 + 30, 3);
+    expect(countDays({ senior: { balloon: "2m" }, covenants: { interestCureDays: 300 } })).to.be.within(358, 361);
+  });
+
+  it("is not relied on if the auction is slower than usual", () => {
+    for (const auction of [{ days: 31 }, { floorBps: "51%" }]) {
+      expect(listCodes(hourly({ auction }))).to.deep.equal(["Deal_SlowAuction"]);
+      expect(listCodes(purchase({ auction }))).to.deep.equal([]);
+    }
   });
 
   it("counts a lot for no more than its lessee's option", () => {
