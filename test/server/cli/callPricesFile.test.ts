@@ -88,9 +88,21 @@ describe("the call prices of a deal file", () => {
   });
 
   describe("--check", () => {
-    for (const [name, changes, warning] of [
+    for (const [name, changes, refusal] of [
       ["a missing table", {}, /has no table of call prices.*--call-prices/],
-      ["a stale one", { callPricesBps: TABLE, lease: { rent: "95k" } }, /does not follow.*% instead of/],
+      [
+        "a stale one that is too low",
+        { callPricesBps: TABLE, lease: { rent: "95k" } },
+        /below the proposed.*% instead of/,
+      ],
+    ] as const)
+      it(`refuses ${name}`, async () => {
+        write(changes);
+        const { code, out } = await run("--check", "--json");
+        expect([code, refusal.test(out)], out).to.deep.equal([1, true]);
+      });
+
+    for (const [name, changes, warning] of [
       ["one that ends too soon", { callPricesBps: TABLE.slice(0, 5) }, /does not follow/],
       ["one in a loan", { callPricesBps: TABLE, ownership: "loan" }, /protects no lender/],
       ["one without a call date", { callPricesBps: TABLE, callableMonth: undefined }, /never applies/],

@@ -88,7 +88,7 @@ describe("rackbond deal, on a file with draws", () => {
     const issuesOf = async (name: string) =>
       (JSON.parse((await run(name, "--json")).out) as { knownIssues: number[] }).knownIssues;
     expect(await issuesOf("bought.json")).to.deep.equal(await issuesOf("second.json"));
-    expect((await run("bought.json", "--call-prices")).said).to.contain("with --draw N");
+    expect((await run("bought.json", "--call-prices")).said).to.contain("use --draw N");
     expect((await run("second.json", "--call-prices")).out).to.contain("has these call prices already");
   });
 

@@ -199,7 +199,7 @@ describe("the guides' commands", function () {
     await s.reach(paidAt + 6 * DAY_SEC);
     await send(facility.declareInterestDefault(0));
     await send(facility.startAuction(PLEDGED));
-    const line = `operator buy --lot ${PLEDGED} --max-price 150000`;
+    const line = `operator buy --lot ${PLEDGED} --max-price 195000`;
     expect((await run(s.bob, line)).said).to.contain("Operator_PriceAbove");
     await s.reach(paidAt + 11 * DAY_SEC);
     await done(s.bob, line);
