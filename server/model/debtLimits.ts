@@ -5,7 +5,7 @@ import { DAY_SEC, YEAR_SEC } from "../protocol/seconds.ts";
 import { BPS } from "../protocol/units.ts";
 import { dateAt } from "./dates.ts";
 import { MIN_AUCTION_DAYS, MIN_FLOOR_BPS } from "./deal/sale.ts";
-import { countDates, deductFees, measureGap, type Gap, type GapInputs } from "./loanGap.ts";
+import { countDates, deductFees, discountTo, measureGap, type Gap, type GapInputs } from "./loanGap.ts";
 import { dayText, wholeText } from "./risk/figureWords.ts";
 import { ceilDiv, leftAfter, scheduleOf } from "./schedule.ts";
 import type { FacilityTerms } from "./types.ts";
@@ -58,37 +58,36 @@ export function measureOfferedGap(offer: Offer, partCount = PART_COUNT): Gap {
   });
 }
 
-/** What lots give a loan's lenders. A lessee can take its lot at its option's price, however low that is. */
+/** What lots give a loan's lenders. */
 export function sumSecurity(
   terms: FacilityTerms,
   lots: readonly OfferedLot[],
 ): Pick<GapInputs, "bookAssetsAt" | "rents"> {
   const rents = lots.map((lot) => (lot.isRated ? lot.rents : []));
-  const counters = lots.map((lot, index) => {
-    const countAt = countHardware(terms, lot, rents[index]!);
-    return (timeAt: bigint) => min(countAt(timeAt), lot.optionAssets ?? countAt(timeAt));
-  });
-  return { bookAssetsAt: (timeAt) => sum(counters.map((countAt) => countAt(timeAt))), rents: rents.flat() };
+  return {
+    bookAssetsAt: (saleAt) => sum(lots.map((lot, index) => countHardware(terms, lot, rents[index]!, saleAt))),
+    rents: rents.flat(),
+  };
 }
 
 /**
- * What a lot brings at a time, beside the `firm` rent, which is counted already. A listed lease binds the buyer, and its lessee
- * chooses the month in which it ends. So this is the least that the rent until any such month and the book value then bring.
+ * What a lot brings in a sale, beside the `firm` rent, which is counted already. Its listed lessee chooses what is least:
+ * it can leave the lot, take it at its option's price, or keep it from the buyer until any month of the lease.
  */
-function countHardware({ fees }: FacilityTerms, lot: OfferedLot, firm: OfferedLot["rents"]) {
-  const netBps = minus(BPS, sum(fees.map(({ collectionsBps }) => collectionsBps)));
+function countHardware(terms: FacilityTerms, lot: OfferedLot, firm: OfferedLot["rents"], saleAt: bigint): bigint {
+  const discount = discountTo(terms, saleAt);
+  const netBps = minus(BPS, sum(terms.fees.map(({ collectionsBps }) => collectionsBps)));
   const firmUntilAt = firm.at(-1)?.endAt ?? 0n;
-  const months = lot.boundMonths.map((month) => ({ ...month, bookAssets: lot.bookAssetsAt(month.endAt) }));
-  return (timeAt: bigint) => {
-    let leastAssets = lot.bookAssetsAt(timeAt);
-    let rentAssets = -sum(firm.map(({ endAt, assets }) => (endAt > timeAt ? assets : 0n)));
-    for (const { endAt, assets, bookAssets } of months) {
-      if (endAt <= timeAt) continue;
-      rentAssets += assets;
-      if (endAt >= firmUntilAt) leastAssets = min(leastAssets, bookAssets + (rentAssets * netBps) / BPS);
-    }
-    return leastAssets;
-  };
+  const bookAssets = lot.bookAssetsAt(saleAt);
+  let leastAssets = min(bookAssets, lot.optionAssets ?? bookAssets);
+  let rentAssets = -sum(firm.map(({ endAt, assets }) => (endAt > saleAt ? discount(assets, endAt) : 0n)));
+  for (const { endAt, assets } of lot.boundMonths) {
+    if (endAt <= saleAt) continue;
+    rentAssets += discount(assets, endAt);
+    if (endAt < firmUntilAt) continue;
+    leastAssets = min(leastAssets, discount(lot.bookAssetsAt(endAt), endAt) + (rentAssets * netBps) / BPS);
+  }
+  return leastAssets;
 }
 
 /** The largest debt of a loan's shape that has no gap, rounded down; 0 if there is none. */
@@ -172,8 +171,7 @@ function describeLongerLeases({ terms, lots, fundedAt }: Offer): { en: string; j
 
 /**
  * What the senior classes are still owed after their term and all listed rent. Each date pays what the schedules ask,
- * with any arrears, and the equity keeps the rest. The hardware counts only for the last instalments, at its option's
- * price, or else at its book value.
+ * with any arrears, and the equity keeps the rest. The hardware counts only for the last instalments.
  */
 function measureUnpaid({ terms, fundedAt, lots, indexBps }: Offer, partCount: bigint): bigint {
   const { seniors, reserveAssets } = scaleDebt(terms, partCount);
@@ -194,9 +192,7 @@ function measureUnpaid({ terms, fundedAt, lots, indexBps }: Offer, partCount: bi
     fromAt = dueAt;
   }
   const lastAssets = sum(seniors.map(({ schedule }) => leftAfter(schedule, schedule.leftAssets.length - 2)));
-  const hardwareAssets = sum(
-    lots.map((lot) => lot.optionAssets ?? countHardware(terms, lot, lot.rents)(dateAt(terms, dateCount - 1))),
-  );
+  const hardwareAssets = sum(lots.map((lot) => countHardware(terms, lot, lot.rents, dateAt(terms, dateCount - 1))));
   return minus(sum(debts), reserveAssets + min(lastAssets, hardwareAssets));
 }
 

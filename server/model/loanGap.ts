@@ -11,8 +11,10 @@ import type { ClassTerms, FacilityTerms } from "./types.ts";
 //
 //   debt + interest until the sale − reserve − hardware at the sale − (rated lessees' listed rent to come − senior fees)
 
-/** The time that a default, the enforcement and a sale take, unless the loan's terms make it longer. */
+/** The time that a default, the enforcement and a sale take with monthly dates and the usual grace period. */
 const LEAST_SALE_SEC = BigInt(270 * DAY_SEC);
+/** A missed instalment is a default after this time, and a reserve of this size pays the interest for as long. */
+const BEHIND_SEC = BigInt(YEAR_SEC / 2);
 
 /** A loan at one time, from a deal file or from the chain. Amounts are base units of its token. */
 export interface GapInputs {
@@ -66,12 +68,9 @@ function measureAfter(inputs: GapInputs, debts: readonly bigint[], index: number
   const { terms } = inputs;
   const debtAssets = sum(debts);
   const yearly = sum(debts.map((assets, place) => assets * findHighestCouponBps(terms, terms.classes[place]!)));
-  const reserveAssets = min(inputs.reserveAssets, reserveDue(terms, debtAssets));
-  const reserveSec = yearly === 0n ? undefined : (reserveAssets * BPS * BigInt(YEAR_SEC)) / yearly;
-  const saleSec = max(
-    LEAST_SALE_SEC,
-    findDefaultAt(inputs, debts, index, reserveSec) + BigInt(terms.auction.durationSec) - at,
-  );
+  const reserveAssets = min(countReserve(inputs), reserveDue(terms, debtAssets));
+  const waitSec = BEHIND_SEC + BigInt(terms.covenants.interestCureSec) + terms.auction.durationSec;
+  const saleSec = max(LEAST_SALE_SEC, dateAt(terms, index + 1) + waitSec - at);
   const interestAssets = ceilDiv(yearly * saleSec, BPS * BigInt(YEAR_SEC));
   const bookAssets = inputs.bookAssetsAt(at + saleSec);
   const rentAssets = sumNetRent(inputs, index, at, at + saleSec);
@@ -79,20 +78,19 @@ function measureAfter(inputs: GapInputs, debts: readonly bigint[], index: number
   return { assets, at, saleSec, debtAssets, interestAssets, reserveAssets, bookAssets, rentAssets };
 }
 
-/**
- * When the loan defaults if nothing is paid after the date of this index. Without an instalment on the next date, that is
- * only once the reserve has stopped paying the interest. `reserveSec` is undefined if there is no interest.
- */
-function findDefaultAt({ terms, seniors }: GapInputs, debts: readonly bigint[], index: number, reserveSec?: bigint) {
-  const place = Math.max(
-    0,
-    debts.findIndex((assets) => assets > 0n),
+/** A larger reserve is no security, because it can pay the interest while the default waits and the hardware ages. */
+function countReserve({ terms, seniors, reserveAssets }: GapInputs): bigint {
+  const yearly = sum(
+    seniors.map((one, place) => one.schedule.startAssets * findHighestCouponBps(terms, terms.classes[place]!)),
   );
-  const { principalKind, termMonthCount } = terms.classes[place]!;
-  const [nextAt, lastAt] = [dateAt(terms, index + 1), dateAt(terms, Math.max(index + 1, termMonthCount - 1))];
-  const isDue = principalKind !== "Sequential" && leftAfter(seniors[place]!.schedule, index + 1) < debts[place]!;
-  const missedAt = isDue ? nextAt : reserveSec === undefined ? lastAt : min(lastAt, nextAt + reserveSec);
-  return missedAt + BigInt(terms.covenants.interestCureSec);
+  return min(reserveAssets, (yearly * BEHIND_SEC) / (BPS * BigInt(YEAR_SEC)));
+}
+
+/** What money that comes after a sale is worth at that sale, at the loan's highest coupon. */
+export function discountTo(terms: FacilityTerms, saleAt: bigint): (assets: bigint, paidAt: bigint) => bigint {
+  const rate = Number(terms.classes.map((one) => findHighestCouponBps(terms, one)).reduce(max)) / Number(BPS);
+  return (assets, paidAt) =>
+    paidAt <= saleAt ? assets : BigInt(Math.floor(Number(assets) / (1 + rate) ** (Number(paidAt - saleAt) / YEAR_SEC)));
 }
 
 /**
@@ -129,12 +127,13 @@ function findHighestCouponBps({ ratchet }: FacilityTerms, { couponBps, floating 
 /** What the later dates leave of the rent after senior fees, until the sale or until the last rent. */
 function sumNetRent({ terms, rents, nextIndex }: GapInputs, lastIndex: number, at: bigint, saleAt: bigint): bigint {
   let left = lastIndex < nextIndex ? rents : rents.filter(({ endAt }) => endAt > at);
+  const discount = discountTo(terms, saleAt);
   let netAssets = 0n;
   for (let index = lastIndex + 1; left.length > 0 || dateAt(terms, index) <= saleAt; index++) {
     const dueAt = dateAt(terms, index);
     const rentAssets = sum(left.filter(({ endAt }) => endAt <= dueAt).map(({ assets }) => assets));
     left = left.filter(({ endAt }) => endAt > dueAt);
-    netAssets += deductFees(terms, rentAssets);
+    netAssets += discount(deductFees(terms, rentAssets), dueAt);
   }
   return netAssets;
 }

@@ -236,8 +236,8 @@ describe("A deal that is shipped, while its lessees pay on time", function () {
       steps.some(({ kind }, at) => /^(Fee|Interest|Reserve|Principal)$/.test(kind) && paidAssets[at] !== dueAssets[at]),
     );
     expect(short.map(({ index }) => index)).to.deep.equal([59]);
-    // The reserve and the last month's surplus pay a fifth of the $1,060m.
-    expect(Number(owedAssets) / 1e12).to.be.within(800, 900);
+    // The reserve and the last month's surplus pay a quarter of the $795m.
+    expect(Number(owedAssets) / 1e12).to.be.within(550, 650);
   });
 
   for (const name of DEAL_NAMES.filter((one) => one !== "xai-2026-balloon")) {

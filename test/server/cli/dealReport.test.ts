@@ -67,7 +67,9 @@ describe("rackbond deal report", () => {
   });
 
   it("points out that a class loses in the base case", async () => {
-    writeFileSync(join(folder, "balloon.json"), JSON.stringify(readDeal("xai-2026-balloon").content));
+    const deal = readDeal("xai-2026-balloon").content;
+    const classes = [{ ...deal.classes[0], balloon: "1060000000.00" }];
+    writeFileSync(join(folder, "balloon.json"), JSON.stringify({ ...deal, classes }));
     expect((await run("balloon.json")).out).to.match(
       /Points to note\n {2}Tranche A loses [\d.]+ % although every lessee pays as agreed\.\n/,
     );

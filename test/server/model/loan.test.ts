@@ -240,10 +240,10 @@ describe("the loan on a leased lot", () => {
   it("has a credit report that takes an old lot at its book value, and no rent of an unrated lessee", () => {
     const old = { ...lotWith(), collateral: { ...lotWith().collateral, commissionedAt: at("2024-01-01") } };
     const { classes, collateral } = reportOf(old);
-    // A book value of 79,576, less a loan of 48,800 of which 1,220 stay in the reserve. Its value carries 50,300, at
+    // A book value of 79,576, less a loan of 48,600 of which 1,215 stay in the reserve. Its value carries 50,300, at
     // 77.6 %, but that would have a gap.
-    expect(classes[1]!.amount).to.equal(79_576 - 48_800 + 1_220);
-    expect(collateral.loanToValue).to.be.closeTo((0.776 * 48_800) / 50_300, 0.001);
+    expect(classes[1]!.amount).to.equal(79_576 - 48_600 + 1_215);
+    expect(collateral.loanToValue).to.be.closeTo((0.776 * 48_600) / 50_300, 0.001);
     expect(reportOf({ ...old, isRated: true }).collateral.loanToValue).to.be.closeTo(0.179, 0.001);
     // A cheap lease still lowers the value.
     const cheap = reportOf(lotWith({ baseRentAssets: 6_000n * USD })).collateral;

@@ -133,7 +133,7 @@ describe("the risk of a deal", () => {
         false,
       ]);
       const balloon = dealOf("xai-2026-balloon");
-      expect([1, 1.6].map((level) => lossOf(pathOf(balloon, { resale: () => level }), 0) > 0)).to.deep.equal([
+      expect([0.5, 1.6].map((level) => lossOf(pathOf(balloon, { resale: () => level }), 0) > 0)).to.deep.equal([
         true,
         false,
       ]);

@@ -12,6 +12,7 @@ import { parseDeal } from "../../../../server/model/dealFile.ts";
 import { measureOfferedGap } from "../../../../server/model/debtLimits.ts";
 import { offerLeasedLot } from "../../../../server/model/financing/offeredLot.ts";
 import { RESIDUAL_BPS } from "../../../../server/protocol/hardware/gpuModels.ts";
+import { YEAR_SEC } from "../../../../server/protocol/seconds.ts";
 import { DEAL_RULES } from "../../../../server/schemas/applications.ts";
 import type { Changes } from "./files.ts";
 
@@ -51,7 +52,7 @@ describe("The gap of a loan", () => {
     const crusoe = readSample("crusoe-2023.json");
     const real = { ...crusoe, classes: [{ ...crusoe.classes[0], target: "200m" }] };
     const files = [hourly(), ballooned(), hourly({ senior: { principal: "5.5m", balloon: "1.5m" } }), real, crusoe];
-    expect(files.map((file) => Math.ceil(measure(file)))).to.deep.equal([0, 553_105, 0, 20_850_188, 0]);
+    expect(files.map((file) => Math.ceil(measure(file)))).to.deep.equal([0, 553_105, 0, 21_350_188, 0]);
   });
 
   it("counts listed rent only of a rated lessee, and only after credits and fees", () => {
@@ -136,12 +137,26 @@ describe("The gap of a loan", () => {
     expect(measureRenewed(54)).to.be.above(3n * 10n ** 12n);
   });
 
-  it("waits longer for the sale if a large reserve or a long grace period puts the default off", () => {
-    const countDays = (changes: Changes) => Number(findDealGap(parse(hourly(changes)))!.saleSec) / 86_400;
-    const senior = { amortisation: "balloon" };
-    expect(countDays({ senior })).to.equal(270);
-    expect(countDays({ senior, reserveMonths: 18, lot: { residual: ["50%"] } })).to.be.closeTo(548 + 31 + 21 + 30, 3);
-    expect(countDays({ senior: { balloon: "2m" }, covenants: { interestCureDays: 300 } })).to.be.within(358, 361);
+  it("waits longer for the sale if quarterly dates or a long grace period put the default off", () => {
+    const countDays = (changes: Changes) => Number(findDealGap(parse(ballooned(changes)))!.saleSec) / 86_400;
+    expect(countDays({})).to.equal(270);
+    expect(countDays({ paymentFrequency: "quarterly" })).to.be.closeTo(91 + 182.5 + 21 + 30, 2);
+    expect(countDays({ covenants: { interestCureDays: 300 } })).to.be.closeTo(30 + 182.5 + 300 + 30, 2);
+  });
+
+  it("counts no more of a reserve than half a year's interest", () => {
+    expect(measure(ballooned({ reserveMonths: 3 }))).to.be.above(measure(ballooned()));
+    expect(measure(ballooned({ reserveMonths: 24 }))).to.equal(measure(ballooned()));
+  });
+
+  it("discounts the rent that comes after the sale", () => {
+    const lease = { rentPerGpuHour: undefined, rent: "200,000", months: 60, freeMonths: 0, stepDownPerYear: undefined };
+    const file = loan({ lease, senior: { principal: "9m" }, fees: [], operatingCosts: undefined });
+    const { rentAssets, saleSec, at } = measureOfferedGap(makeOffer(parse(file)));
+    const [paidYears, saleYears] = [(Number(at) - Date.UTC(2027, 2, 1) / 1000) / YEAR_SEC, Number(saleSec) / YEAR_SEC];
+    const ends = Array.from({ length: 60 }, (_, month) => (month + 1) / 12 - paidYears).filter((years) => years > 0);
+    const worth = ends.reduce((total, years) => total + 200_000 / 1.095 ** Math.max(0, years - saleYears), 0);
+    expect(Number(rentAssets) / 1e6).to.be.closeTo(worth, worth / 200);
   });
 
   it("is not relied on if the auction is slower than usual", () => {
@@ -213,10 +228,10 @@ describe("A deal file that may not be created", () => {
     expect(tell(purchase({ lease: { months: 1 } }))).to.contain("ends on 2027-04-01, and the debt on 2030-03-01");
   });
 
-  it("lets an option's price pay a purchase's balloon", () => {
+  it("counts no option as money for a purchase's balloon, since the lessee need not buy", () => {
     const senior = { balloon: "4m" };
     expect(listCodes(purchase({ senior }))).to.deep.equal(["Deal_UnlistedRent"]);
-    expect(listCodes(purchase({ senior, lease: { purchase: "4m" } }))).to.deep.equal([]);
+    expect(listCodes(purchase({ senior, lease: { purchase: "4m" } }))).to.deep.equal(["Deal_UnlistedRent"]);
     const small = { balloon: "2m" };
     expect(listCodes(purchase({ senior: small }))).to.deep.equal([]);
     expect(listCodes(purchase({ senior: small, lease: { purchase: "1" } }))).to.deep.equal(["Deal_UnlistedRent"]);
