@@ -27,7 +27,7 @@ describe("the known issues on a facility's page", function () {
     await fold.locator("summary").click();
     await fold.getByText("A lone bidder sets the price").waitFor();
     const numbers = await Promise.all((await fold.locator("li").all()).map((item) => item.getAttribute("value")));
-    expect(numbers).to.include.members(["1", "3", "15", "19"]).and.not.include("4").and.not.include("16");
+    expect(numbers).to.include.members(["1", "3", "4", "15", "19"]).and.not.include("5").and.not.include("16");
     expect(await fold.innerText())
       .to.contain("With loans against shares, also 9, 10, 11, 31, 32.")
       .and.not.contain("0.9.0");
