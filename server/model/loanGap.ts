@@ -95,8 +95,9 @@ export function discountTo(terms: FacilityTerms, saleAt: bigint): (assets: bigin
 
 /**
  * The most that each class is owed after a date. The firm rent pays the classes in order. Beyond that, the borrower pays
- * only what a default enforces: a class that matures, and the interest and instalments of the first class that is owed
- * anything. A sequential class has no instalments, and behind another class it need not get any principal.
+ * only what a default enforces: a class that matures, and the interest and instalments of the first class that has not
+ * matured, even if rent seems to repay that class earlier. A sequential class has no instalments, and behind another class
+ * it need not get any principal.
  */
 function payLeast({ terms, seniors, rents, fromAt, nextIndex }: GapInputs, debts: readonly bigint[], index: number) {
   const dueAt = dateAt(terms, index);
@@ -113,9 +114,9 @@ function payLeast({ terms, seniors, rents, fromAt, nextIndex }: GapInputs, debts
     const paidAssets = min(cashAssets, owedAssets - dueLeftAssets);
     cashAssets -= paidAssets;
     const enforcedAssets = !isFirst ? owedAssets : isSequential ? assets : dueLeftAssets;
-    const leftAssets = index >= one.termMonthCount - 1 ? 0n : min(owedAssets - paidAssets, enforcedAssets);
-    isFirst &&= leftAssets === 0n;
-    return leftAssets;
+    const isOver = index >= one.termMonthCount - 1 || seniors[place]!.outstandingAssets === 0n;
+    isFirst &&= isOver;
+    return isOver ? 0n : min(owedAssets - paidAssets, enforcedAssets);
   });
 }
 

@@ -95,6 +95,20 @@ describe("The gap of a loan", () => {
     expect(measure({ ...loan(), classes })).to.equal(0);
   });
 
+  it("enforces no junior instalments before the tranche above matures, however small that is", () => {
+    const [own] = TEMPLATE.lots;
+    const lease = { ...own.lease, rentPerGpuHour: undefined, rent: "57,395", stepDownPerYear: undefined };
+    const lots = [
+      { ...own, gpus: 224, cost: "8,750,000", lease: { ...own.lease, ...HOURLY } },
+      { ...own, gpus: 32, cost: "1,250,000", lease },
+    ];
+    const classes = [
+      { ...TEMPLATE.classes[0], principal: "50,000", amortisation: "sequential" },
+      { ...TEMPLATE.classes[0], name: "B", principal: "7.2m" },
+    ];
+    expect(measure({ ...loan({ fees: [], operatingCosts: undefined }), lots, classes })).to.be.above(4e6);
+  });
+
   it("counts a lot for no more than its buyer gets under a cheap listed lease, rated or not", () => {
     const senior = { principal: "5.5m", balloon: "1.5m" };
     const cheap = (rent: string, unrated: boolean) => ({ rentPerGpuHour: undefined, rent, months: 60, unrated });
