@@ -15,6 +15,7 @@ import { identityAnchor, nodeKeyHash } from "../../../server/protocol/telemetry/
 import { signTerms } from "../../../server/protocol/leaseTerms.ts";
 import { RESTRICTED } from "../../../server/protocol/restricted.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
+import { createdIn, facilitySettings, PLAIN_DEBT } from "../../../world/facility.ts";
 import {
   START_AT,
   getJson,
@@ -142,12 +143,20 @@ describe("read model of registry, access and offers", () => {
           String(await authority.getTargetFunctionRole(target, selector)),
         );
       }
-      const { address, classTokens } = world.deployment.facilities[0]!;
-      expect(all.filter(({ target }) => target === address).map(({ role }) => role)).to.deep.equal([
-        "ADMIN",
-        "ADMIN",
-        "ADMIN",
-      ]);
+      const { addresses } = world.deployment;
+      const [raiseUntilAt, firstPaymentAt] = [START_AT + 40 * 86_400, START_AT + 60 * 86_400];
+      const offering = { name: "New", symbol: "N", seniorAssets: 500_000_000n, costAssets: 1_000_000_000n };
+      const letting = { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
+      const creation = as(world.cast.admin).facilities.createWithOwnership(
+        facilitySettings(addresses, world.cast, { ...offering, raiseUntilAt, firstPaymentAt }),
+        { letting, listings: [], datesAt: [], bonds: ZeroAddress },
+        PLAIN_DEBT,
+        false,
+        world.cast.equity,
+      );
+      const { facility: address, classTokens } = createdIn(await send(creation));
+      const unassigned = await list<access.Access>(`/v1/access?target=${address}`);
+      expect(unassigned.map(({ role }) => role)).to.deep.equal(RESTRICTED.facility.map(() => "ADMIN"));
       const calls = facilityCalls(address, classTokens);
       await send(as(world.cast.admin).authority.multicall(calls));
       const restrictionCount = RESTRICTIONS.filter(({ contract }) => contract === "classToken").length;
