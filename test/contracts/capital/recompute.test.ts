@@ -186,7 +186,8 @@ describe("Capital, recomputed from events", () => {
     const trade = await openExchange(stage);
     const history = new History(stage, credit, seed, [...DEAL_VERBS, ...CREDIT_VERBS, ...tradeVerbs(trade)]);
     const following = await follower(stage, credit, trade);
-    for (let i = 0; i < stepCount; ++i) {
+    // Some verbs are rare, so a history that lacks them goes on.
+    for (let i = 0; i < stepCount * (history.done.size > 25 ? 1 : 3); ++i) {
       const { verb } = await history.step();
       await following.follow();
       await compareFacilities(stage, following, `after ${i} ${verb.name}`);
