@@ -51,7 +51,7 @@ const refunds: Flow = ({ caller, args }) => [{ recipient: addressIn(args, "holde
 
 /** Transfers between the caller, or an account that the call names, and the contract. */
 const DIRECT: Flows = {
-  facility: { subscribe: deposits, "buy buyLet buySeen payOff releaseLost": pays, "withdraw refund": paysOut },
+  facility: { subscribe: deposits, "buy buySeen payOff releaseLost": pays, "withdraw refund": paysOut },
   classToken: {
     "claim claimFor": ({ args }) => [{ recipient: addressIn(args, "to", "holder") }],
   },

@@ -8,6 +8,7 @@ import { checkTokens } from "../../../server/actions/stablecoin/tokenRefusals.ts
 import { approvalSteps, unitOf } from "../../../server/actions/stablecoin/wallet.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import { CAUTION_WORDS } from "../../../server/protocol/financing/cautions.ts";
+import { AGENT_ROLE_ID, ENFORCER_DELAY_SEC, ENFORCER_ROLE_ID } from "../../../server/protocol/roles.ts";
 import {
   DEPLOYMENT,
   MARKET,
@@ -53,6 +54,11 @@ describe("the limits of a preview for shares", () => {
       "facility.borrower": at("borrower"),
       "facility.listedCount": 1n,
       "facility.debtTerms": { floating: [] },
+      "authority.getTargetFunctionRole": (_: string, selector: string) =>
+        selector === INTERFACES.facility.getFunction("standstill").selector ? AGENT_ROLE_ID : ENFORCER_ROLE_ID,
+      "authority.getAccess": { since: 1n, currentDelay: BigInt(ENFORCER_DELAY_SEC), effect: 0n },
+      "authority.hasRole": { isMember: true },
+      events: [["authority", "RoleGranted", [ENFORCER_ROLE_ID, at("agent"), ENFORCER_DELAY_SEC, 1, true]]],
       class: SENIOR,
     };
     const check = casesOf(usual, async ({ context, answers }) => {
@@ -69,6 +75,8 @@ describe("the limits of a preview for shares", () => {
       { "senior.canReceive": false, "gate.minCategory": 2n },
       "Credential_CategoryTooLow",
     );
+    check("waits for the agent's roles", { "authority.getTargetFunctionRole": 0n }, "Agent_NoRoles");
+    check("waits for an agent", { "authority.hasRole": { isMember: false } }, "Agent_Missing");
     check("keeps a loan's equity for its borrower", { class: EQUITY }, "Facility_Reserved");
     check(
       "lets the borrower have it",

@@ -15,7 +15,7 @@ type Table = Record<string, Record<string, string>>;
 const DIRECT: Table = {
   facility: {
     subscribe: takes("facility"),
-    "buy buyLet buySeen payOff releaseLost": isOwed("facility"),
+    "buy buySeen payOff releaseLost": isOwed("facility"),
     "withdraw refund": "[facility - to]",
   },
   classToken: { claim: "[- - to]", claimFor: "[- - holder]" },

@@ -14,7 +14,7 @@ import { sendProblem } from "../../../server/api/problems.ts";
 import { sessions } from "../../../server/api/session.ts";
 import type { Challenge, Session } from "../../../server/schemas/session.ts";
 import type { Problem } from "../../../server/schemas/api.ts";
-import { AUTHORITY_ROLES, type Role } from "../../../server/protocol/roles.ts";
+import { AUTHORITY_ROLES, ENFORCER_ROLE_ID, type Role } from "../../../server/protocol/roles.ts";
 import type { Sources } from "../../../server/readmodel/readmodel.ts";
 import { demandViewer, maySee, type Audience } from "../../../server/api/viewer.ts";
 import { refusalOf, sampleSources } from "./sample.ts";
@@ -267,6 +267,7 @@ describe("session", () => {
   it("knows the access manager's roles by the ids that the deployment gives them", () => {
     const deployed = Object.entries(ROLES).map(([name, { roleId }]) => [Number(roleId), name.toLowerCase()]);
     const ofVault = ["curator", "allocator", "limiter"];
-    expect(deployed).to.deep.equal([...AUTHORITY_ROLES.entries()].filter(([, name]) => !ofVault.includes(name)));
+    const offices = [...AUTHORITY_ROLES.entries()].filter(([, name]) => !ofVault.includes(name));
+    expect(deployed).to.deep.equal([...offices, [Number(ENFORCER_ROLE_ID), "enforcer"]]);
   });
 });
