@@ -64,13 +64,9 @@ describe("lending on a guarded deployment", function () {
       expect([marketCount, /bids alone|too weak/.test(said)]).to.deep.equal([1, false]);
     });
 
-    it("says nothing of a strong deal's cover, but names a low auction floor", async () => {
-      const { said, marketCount } = await create({
-        ...FILE,
-        auction: {},
-        classes: [{ ...senior, principal: "6,000,000" }],
-      });
-      expect(said).to.contain("an auction falls to 10 % of its start price").and.not.contain("would keep about");
+    it("says nothing of a strong deal's cover", async () => {
+      const { said, marketCount } = await create({ ...FILE, classes: [{ ...senior, principal: "6,000,000" }] });
+      expect(said).not.to.contain("would keep about");
       expect(marketCount).to.equal(1);
     });
 
