@@ -304,7 +304,8 @@ function describeSecurity(options: SeedOptions, costAssets: bigint): Security {
   const { genesisAt, startAt } = options;
   const lot = options.fleet[0]!;
   const rentAssets = hourlyRentOf(options, lot) * BigInt(lot.gpuCount) * MONTH_HOURS;
-  return { costAssets, commissionedAt: genesisAt - FLEET_AGE_SEC, drawnAt: genesisAt, startAt, rentAssets };
+  const commissionedAt = genesisAt - FLEET_AGE_SEC;
+  return { costAssets, letCostAssets: costOf(lot), commissionedAt, drawnAt: genesisAt, startAt, rentAssets };
 }
 
 async function raise(

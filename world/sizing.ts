@@ -1,3 +1,4 @@
+import { sumSecurity, type OfferedLot } from "../server/model/debtLimits.ts";
 import { measureGap, type Gap } from "../server/model/loanGap.ts";
 import { curveBpsOf } from "../server/model/risk/value.ts";
 import { scheduleOf } from "../server/model/schedule.ts";
@@ -17,6 +18,8 @@ type Settings = ReturnType<typeof facilitySettings>;
 /** What secures a loan. Hourly rent counts for nothing. */
 export interface Security {
   readonly costAssets: bigint;
+  /** The part of that cost which is the lot with the listed lease. */
+  readonly letCostAssets: bigint;
   readonly commissionedAt: number;
   readonly drawnAt: number;
   /** The start of the listed lease, which binds for its whole term, and its monthly rent before credits. */
@@ -35,7 +38,8 @@ export function sizeLoan(security: Security, makeSettings: (seniorAssets: bigint
   throw new Error("the fleet is worth too little to secure a loan; give its models higher rents");
 }
 
-function measureLoan({ costAssets, commissionedAt, drawnAt, startAt, rentAssets }: Security, settings: Settings): Gap {
+function measureLoan(security: Security, settings: Settings): Gap {
+  const { costAssets, letCostAssets, commissionedAt, drawnAt, startAt, rentAssets } = security;
   const text = JSON.stringify(settings, (_, value: unknown) =>
     typeof value === "bigint" || typeof value === "number" ? String(value) : value,
   );
@@ -43,17 +47,24 @@ function measureLoan({ costAssets, commissionedAt, drawnAt, startAt, rentAssets 
   const senior = terms.classes[0]!;
   const firmAssets = (rentAssets * (BPS - DEAL.sla.map(({ creditBps }) => creditBps).reduce(max, 0n))) / BPS;
   const curve = { residualBps: [...RESIDUAL_BPS] };
+  const offerLot = (assets: bigint, boundMonths: OfferedLot["rents"]): OfferedLot => ({
+    bookAssetsAt: (at) =>
+      (assets * BigInt(Math.floor(curveBpsOf(curve, (Number(at) - commissionedAt) / YEAR_SEC)))) / BPS,
+    rents: boundMonths.slice(0, Number(DEAL.termMonths)),
+    boundMonths,
+    isRated: true,
+    optionAssets: undefined,
+  });
+  const months = Array.from({ length: Number(DEAL.termMonths + DEAL.exit.renewalPeriodCount) }, (_, month) => ({
+    endAt: BigInt(monthStartAt(startAt, month + 1)),
+    assets: month < DEAL.termMonths ? firmAssets : (firmAssets * DEAL.exit.renewalRentBps) / BPS,
+  }));
   return measureGap({
     terms,
     fromAt: BigInt(drawnAt),
     nextIndex: 0,
     seniors: [{ outstandingAssets: senior.targetAssets, schedule: scheduleOf(senior, senior.targetAssets) }],
     reserveAssets: terms.initialReserveAssets,
-    bookAssetsAt: (at) =>
-      (costAssets * BigInt(Math.floor(curveBpsOf(curve, (Number(at) - commissionedAt) / YEAR_SEC)))) / BPS,
-    rents: Array.from({ length: Number(DEAL.termMonths) }, (_, month) => ({
-      endAt: BigInt(monthStartAt(startAt, month + 1)),
-      assets: firmAssets,
-    })),
+    ...sumSecurity(terms, [offerLot(letCostAssets, months), offerLot(costAssets - letCostAssets, [])]),
   });
 }

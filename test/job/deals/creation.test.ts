@@ -30,6 +30,7 @@ function undeclared(name: string) {
     callPricesBps: undefined,
     ...(name in EQUITIES && { residual: { target: EQUITIES[name] } }),
     ...(name === "crusoe-2023" && { classes: [{ ...file.classes[0], target: "200000000.00" }] }),
+    ...(name === "xai-2026-balloon" && { classes: [{ ...file.classes[0], balloon: "1060000000.00" }] }),
   };
   return parseDeal(name, earlier, rulesOf({ dealRules: 3 })).content;
 }
