@@ -69,7 +69,7 @@ function measureAfter(inputs: GapInputs, debts: readonly bigint[], index: number
   const debtAssets = sum(debts);
   const yearly = sum(debts.map((assets, place) => assets * findHighestCouponBps(terms, terms.classes[place]!)));
   const reserveAssets = min(countReserve(inputs), reserveDue(terms, debtAssets));
-  const waitSec = BEHIND_SEC + BigInt(terms.covenants.interestCureSec) + terms.auction.durationSec;
+  const waitSec = BEHIND_SEC + terms.covenants.interestCureSec + terms.auction.durationSec;
   const saleSec = max(LEAST_SALE_SEC, dateAt(terms, index + 1) + waitSec - at);
   const interestAssets = ceilDiv(yearly * saleSec, BPS * BigInt(YEAR_SEC));
   const bookAssets = inputs.bookAssetsAt(at + saleSec);

@@ -105,5 +105,87 @@ describe("Facility: floating coupons, a shrinking reserve and a cut-off", () => 
 
   it("lowers the reserve with the debt, from its target to its floor", async () => {
     const { start } = await stage();
+    const debt = { floating: [], reserveBps: 1_000, reserveFloorAssets: 45_000n * USD };
+    const scheduledWad = QUARTERS.with(0, QUARTERS[0]! + 2_000_000n); // leaves one unit more of class A
+    const { run } = await start(debt, { principalKind: SCHEDULED, scheduledWad });
+    for (const assets of [70_000n * USD, 60_000n * USD + 1n, 45_000n * USD, 0n])
+      expect((await run())[2]).to.equal(assets);
+  });
+
+  for (const waitDays of [0, 29, 33])
+    it(`gives a date the months before its cut-off, if a lessee with 30 days to pay takes ${waitDays}`, async () => {
+      const w = await stage();
+      const { facility, run } = await w.start({ cutOffDayCount: 20 });
+      const payment = { ...NO_CLAUSES.payment, dueSec: BigInt(30 * DAY) };
+      const leaseId = await openLease(w, w.alice, {
+        payee: await facility.getAddress(),
+        startAt: at("2027-02-01"),
+        payment,
+      });
+      await settle(w, leaseId, 0n);
+      await w.networkHelpers.time.increase(waitDays * DAY + 1);
+      await w.leases.connect(w.alice).pay(leaseId, 0, RENT);
+      await settle(w, leaseId, 1n);
+      if (waitDays === 0) await w.leases.connect(w.alice).pay(leaseId, 1, RENT);
+      await run();
+      const [cover] = await facility.queryFilter(facility.filters.CoverTested());
+      expect(cover!.args.netAssets).to.equal(RENT);
+    });
+
+  it("counts 180 days of rent before the cut-off in the test for idle lots", async () => {
+    const w = await stage();
+    const { facility, run } = await w.start({ cutOffDayCount: 20 }, { termMonthCount: 1 });
+    await run();
+    const payment = { ...NO_CLAUSES.payment, dueSec: BigInt(30 * DAY) };
+    const lease = { payee: await facility.getAddress(), startAt: at("2027-05-01"), periodCount: 1, payment };
+    const leaseId = await openLease(w, w.alice, lease);
+    await settle(w, leaseId, 0n);
+    await w.leases.connect(w.alice).pay(leaseId, 0, RENT);
+    for (const lotId of [LOT_1, LOT_2]) await w.appraisal.setLotAssets(lotId, RENT, RENT);
+    await w.networkHelpers.time.increaseTo(at("2027-06-01") + 199 * DAY);
+    await expect(facility.declareMaturityDefault(R)).to.be.revertedWithCustomError(facility, "Facility_RentSuffices");
+    await w.networkHelpers.time.increase(DAY);
+    await expect(facility.declareMaturityDefault(R)).to.emit(facility, "DefaultDeclared");
+  });
+
+  it("takes a floor that equals the cap", async () => {
+    const { facilities, offer } = await stage();
+    await expect(offer({ floating: [{ ...FLOATING, floorBps: FLOATING.capBps }, FIXED] })).to.emit(
+      facilities,
+      "FacilityCreated",
+    );
+  });
+
+  it("refuses terms that it could not keep", async () => {
+    const { facilities, offer } = await stage();
+    const faults = [
+      { indexId: encodeBytes32String("TONA") },
+      { indexId: ZeroHash },
+      { floorBps: 801 },
+      { floorBps: 0, capBps: 0 },
+      { capBps: 9_801 },
+    ];
+    const refused = (debt: object, senior?: object, error = "Facilities_BadFloating") =>
+      expect(offer(debt, senior)).to.be.revertedWithCustomError(facilities, error);
+    for (const fault of faults) await refused({ floating: [{ ...FLOATING, ...fault }, FIXED] });
+    await refused({ floating: [FLOATING] });
+    await refused({}, { principalKind: LEVEL_PAY });
+    for (const debt of [
+      { reserveBps: 10_001 },
+      { reserveFloorAssets: 1n },
+      { reserveBps: 1, reserveFloorAssets: 70_000n * USD + 1n },
+    ])
+      await refused(debt, {}, "Facilities_BadShrinking");
+    await expect(offer({ floating: [{ ...FLOATING, capBps: 9_800 }, FIXED] })).to.emit(facilities, "DebtTermsSet");
+  });
+
+  it("takes rates only from the publisher", async () => {
+    const { rates, mallory } = await stage();
+    await expect(rates.connect(mallory).publish(SOFR, 1)).to.be.revertedWithCustomError(
+      rates,
+      "AccessManagedUnauthorized",
+    );
+    for (const rateE7 of [1e7, -1e7])
+      await expect(rates.publish(SOFR, rateE7)).to.be.revertedWithCustomError(rates, "Rates_BadRate");
   });
 });

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { TypedDataEncoder, ZeroAddress } from "ethers";
+import { TypedDataEncoder } from "ethers";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import { LOT_1, enforcementWorld, openLease, settle, signTerms, type EnforcementWorld } from "../enforcementWorld.ts";
 import { at } from "../facilityWorld.ts";

@@ -110,7 +110,7 @@ const proposal = {
 };
 export const SCHEDULED_CALL: ScheduledCall = {
   eventId: "3",
-  operationId: id("3") as ScheduledCall["operationId"],
+  operationId: id("3"),
   proposer: OFFICE,
   name: "offerLot",
   lotId: "1",

@@ -432,11 +432,11 @@ describe("operator borrow", function () {
       // The lessee may leave after 12 of its 36 months, and subscribers are told so before the raise ends.
       const exitAt = Number(addMonths(BigInt(START_AT + DAY_SEC), 12));
       const { owedAssets } = loan.dates.find(({ dueAt }) => Number(dueAt) >= exitAt)!;
-      const { earlyExit } = await getJson<FacilityPool>(program, `/v1/facilities/${facility}/pool`);
+      const { earlyExit } = await getJson<FacilityPool>(program!, `/v1/facilities/${facility}/pool`);
       expect(earlyExit).to.include({ exitAt: String(exitAt), feeAssets: "0", owedAssets });
-      offered = await getJson<EquityOutcomes>(program, `/v1/facilities/${facility}/outcomes`);
+      offered = await getJson<EquityOutcomes>(program!, `/v1/facilities/${facility}/outcomes`);
       const warning = `may leave on 2027-01-02 without a fee, while ${FORMAT.amount(owedAssets)} of senior debt is still owed`;
-      const api = `--api ${program.apiUrl}`;
+      const api = `--api ${program!.apiUrl}`;
       expect(await run(`invest listing --facility ${facility} ${api}`))
         .to.contain(warning)
         .and.contain("rent: Committed to 2027-01-02, though it runs to 2029-01-02.");

@@ -96,7 +96,7 @@ describe("The gap of a loan", () => {
   });
 
   it("enforces no junior instalments before the tranche above matures, however small that is", () => {
-    const [own] = TEMPLATE.lots;
+    const own = TEMPLATE.lots[0]!;
     const lease = { ...own.lease, rentPerGpuHour: undefined, rent: "57,395", stepDownPerYear: undefined };
     const lots = [
       { ...own, gpus: 224, cost: "8,750,000", lease: { ...own.lease, ...HOURLY } },
