@@ -39,6 +39,7 @@ describe("The ways to create a facility", function () {
   const run = async (by: Wallet, line: string, isRefused = false) => {
     await program.follow();
     const variables = {
+      HOME: world.folder,
       RACKBOND_DEPLOYMENT: "deployment.json",
       RACKBOND_RPC_URL: world.rpcUrl,
       RACKBOND_GAS_KEY: `plain:${by.privateKey}`,
