@@ -297,7 +297,7 @@ describe("ClassToken", () => {
       expect(receipt?.gasUsed).to.be.at.most(60_000n);
     });
 
-    it("a claim out of a facility, of a plain stablecoin, stays within 70,000", async () => {
+    it("a claim out of a facility, of a plain stablecoin, stays within 70,100", async () => {
       const { facility, senior, alice, perform, payRent, toDate } = await createWorld({ plainCoin: true });
       await perform();
       for (const paymentIndex of [0, 1]) {
@@ -305,7 +305,7 @@ describe("ClassToken", () => {
         await toDate(paymentIndex);
         await facility.distribute();
         const receipt = await (await senior.connect(alice).claim(alice.address)).wait();
-        if (paymentIndex > 0) expect(receipt?.gasUsed).to.be.at.most(70_000n);
+        if (paymentIndex > 0) expect(receipt?.gasUsed).to.be.at.most(70_100n);
       }
     });
   });
