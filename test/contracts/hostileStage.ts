@@ -26,7 +26,7 @@ export interface Verb {
   readonly name: string;
   /** Tokens into the contract, out of it to a person, or none at all. */
   readonly moves: "in" | "out" | "nothing";
-  /** The world of a verb that does not run on a loan. */
+  /** The world of a verb that needs more than a loan without listed lots. */
   readonly world?: () => Promise<EnforcementWorld>;
   readonly ready: (w: EnforcementWorld) => Promise<Ready>;
 }
