@@ -39,7 +39,7 @@ export const GAP_ISSUES: readonly number[] = [5, 6];
 /** An issue that is "assumed" away is high as soon as an office neglects its duty, or the token refuses a transfer of zero. */
 export const SEVERITIES = {
   high: { en: "High", ja: "重要度：高" },
-  assumed: { en: "Only if an office or an assumption fails", ja: "担当者の義務や前提が守られない場合に限る" },
+  assumed: { en: "Only if a duty or an assumption fails", ja: "担当者の義務や前提が守られない場合に限る" },
   medium: { en: "Medium", ja: "重要度：中" },
 };
 

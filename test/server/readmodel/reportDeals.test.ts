@@ -6,6 +6,7 @@ import { MaxUint256 } from "ethers";
 import { summarizeMoney } from "../../../server/api/papers/report/money.ts";
 import { sum } from "../../../server/protocol/bigints.ts";
 import { send, sendAppraisal } from "../../../server/protocol/contracts.ts";
+import { YEAR_SEC } from "../../../server/protocol/seconds.ts";
 import { WAD } from "../../../server/protocol/units.ts";
 import { decimalText } from "../../../server/wording/shownAmounts.ts";
 import { needs } from "../../needs.ts";
@@ -92,15 +93,18 @@ describe("the monthly report's paper, beside the contracts", () => {
     await invoice(4, ["default"]);
     await payAll(deals.pool.leaseIds[1]!, 3);
     await send(leases().pay(leaseId!, 1, 100n * USD));
+    // An auction stops near book value, so the lenders lose only once that has fallen.
+    const { registry, valuation } = five.as(cast.admin);
+    await send(valuation.setCurve((await registry.lot(lotId!)).modelId, dayAt(4, 6), YEAR_SEC, 0, [3_000, 1_000]));
     await send(defaulted.startAuction(lotId!));
-    await advanceTo(provider, dayAt(4, 12));
+    await advanceTo(provider, dayAt(4, 19));
     await send(defaulted.buy(lotId!, MaxUint256));
     await distribute(4, [...KINDS, "pool"]);
     await send(facilityOf("loan").payOff(MaxUint256));
     await endMonth(4);
 
     // A facility that is owed rent can close a year after its last lot has left. The damages come later still.
-    await advanceTo(provider, dayAt(16, 15));
+    await advanceTo(provider, dayAt(16, 19) + 3_600);
     while ((await defaulted.nextPaymentAt()) < dayAt(16, 15)) await send(defaulted.distribute());
     await send(defaulted.close());
     for (const period of [1, 2, 3]) await payAll(leaseId!, period);
@@ -210,7 +214,7 @@ describe("the monthly report's paper, beside the contracts", () => {
     const price = text((await defaulted.queryFilter(defaulted.filters.LotSold()))[0]!.args.priceAssets);
     expect(await wordsOf("default", "2026-04"))
       .to.contain(`Sales of lots ${price}`)
-      .and.to.match(new RegExp(`Assumed Price Lot \\d+ Apr 12 60,001.00 30,000.50 [\\d,.]+ ${price}`));
+      .and.to.match(new RegExp(`Assumed Price Lot \\d+ Apr 19 60,001.00 14,876.95 [\\d,.]+ ${price}`));
     const [paidOff] = await loan.queryFilter(loan.filters.PaidOff());
     expect(await wordsOf("loan", "2026-04")).to.contain(`Payoff or refinancing ${text(paidOff!.args.priceAssets)}`);
   });
