@@ -63,7 +63,7 @@ describe("a provider that restarts on a node that is behind", function () {
 
     const behind = {
       getBlockNumber: () => Promise.resolve(blockNumber),
-      getBlock: (number: number) => s.provider.getBlock(number),
+      getBlock: (tag: number | "latest") => s.provider.getBlock(tag === "latest" ? blockNumber : tag),
       getLogs: (filter: Filter) => s.provider.getLogs(filter),
     };
     expect(await callsWith(behind as unknown as Provider)).to.deep.equal(["open"]);
