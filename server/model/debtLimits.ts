@@ -35,6 +35,8 @@ export interface Offer {
   readonly isLoan: boolean;
   readonly fundedAt: bigint;
   readonly lots: readonly OfferedLot[];
+  /** The longest time that a listed lease allows for paying and curing an invoice. */
+  readonly unpaidSec: bigint;
   /** By senior class: the rate that is expected of its floating index; 0 for a fixed coupon. */
   readonly indexBps: readonly bigint[];
   readonly currency: { readonly code: string; readonly decimalCount: number };
@@ -43,7 +45,7 @@ export interface Offer {
 /** What is wrong with the debt of a new deal. The facts `en` and `ja` give the figure that fails, and what would pass. */
 export function judgeDebt(offer: Offer, acceptedGapAssets = 0n): Refusal[] {
   if (!offer.isLoan) return judgeListedRent(offer);
-  return [...judgeCovenants(offer.terms), ...judgeGap(offer, acceptedGapAssets)];
+  return [...judgeDelays(offer), ...judgeGap(offer, acceptedGapAssets)];
 }
 
 /** The largest gap of a new loan, if its tranches, their balloons and its reserve were so many parts of their size. */
@@ -103,7 +105,9 @@ export function describeGap(amount: string): { en: string; ja: string } {
   };
 }
 
-function judgeCovenants({ covenants, auction }: FacilityTerms): Refusal[] {
+/** The gap's time until a sale holds only within these limits. */
+function judgeDelays({ terms: { covenants, auction }, unpaidSec }: Offer): Refusal[] {
+  const unpaidDays = Math.ceil(Number(unpaidSec) / DAY_SEC);
   const [ltv, cureDays] = [Number(covenants.maxLtvBps) / 100, Math.ceil(Number(covenants.covenantCureSec) / DAY_SEC)];
   const most = MAX_LTV_BPS / 100;
   const [floor, auctionDays] = [Number(auction.floorBps) / 100, Math.ceil(Number(auction.durationSec) / DAY_SEC)];
@@ -117,6 +121,11 @@ function judgeCovenants({ covenants, auction }: FacilityTerms): Refusal[] {
       new Refusal("Deal_LongCure", {
         en: `The borrower has ${cureDays} days to cure a breach, in which the agent cannot enforce the loan. Set covenants.covenantCureDays to ${MAX_CURE_DAYS} or less.`,
         ja: `コベナンツ違反の是正期間が${cureDays}日あり、その間は担保エージェントが実行できません。covenants.covenantCureDaysを${MAX_CURE_DAYS}以下にしてください。`,
+      }),
+    unpaidDays > MAX_CURE_DAYS &&
+      new Refusal("Deal_LongLeaseCure", {
+        en: `A listed lessee has ${unpaidDays} days to pay and to cure an invoice, so it could keep its lot from a buyer without paying. List a lease whose dueDays and cureDays are ${MAX_CURE_DAYS} or less together.`,
+        ja: `対象リースの支払期限と是正期間が合計${unpaidDays}日あり、リース先は支払わないままロットを買い手に渡さずにおけます。dueDaysとcureDaysの合計が${MAX_CURE_DAYS}以下のリースを対象にしてください。`,
       }),
     (auction.durationSec > MIN_AUCTION_DAYS * DAY_SEC || auction.floorBps > MIN_FLOOR_BPS) &&
       new Refusal("Deal_SlowAuction", {
@@ -137,10 +146,22 @@ function judgeGap(offer: Offer, acceptedAssets: bigint): Refusal[] {
   const field = `"acceptedGap": "${ceilDiv(gap.assets, unitOf(offer))}"`;
   const lower = describeLowerDebt(offer, findGaplessDebt(offer));
   const isUnrated = offer.lots.some(({ rents, isRated }) => !isRated && rents.length > 0);
+  const isFloating = offer.terms.classes.some(({ floating }) => floating !== undefined);
+  const others = [
+    isUnrated && {
+      en: " Or have the lessees rated, so that their rent counts.",
+      ja: "リース先が格付けを取得すれば、その賃料も算入されます。",
+    },
+    isFloating && {
+      en: " A floating coupon counts at its cap, so a lower floating.cap helps too.",
+      ja: "変動金利は上限で計算するため、floating.capを下げることも有効です。",
+    },
+  ].filter((remedy) => remedy !== false);
+  const remedy = (language: "en" | "ja") => [lower, ...others].map((one) => one[language]).join("");
   return [
     new Refusal("Deal_Gap", {
-      en: `The loan has a gap of ${amount}${acceptedAssets > 0n ? `, but only ${money(acceptedAssets)} is accepted` : ""}. If the borrower stops paying on ${day}, it owes ${owed} at a sale ${counted(dayCount, "day")} later, and the reserve, the hardware and rated lessees' listed rent cover ${cover}. ${lower.en}${isUnrated ? " Or have the lessees rated, so that their rent counts." : ""} To go on with the gap, write ${field} into the deal file and submit it as an application; its prospectus then states the gap first.`,
-      ja: `この融資には${amount}の担保不足があります${acceptedAssets > 0n ? `が、承諾済みの額は${money(acceptedAssets)}です` : ""}。借り手が${day}に支払いを止めると、${dayCount}日後の売却時の債務は${owed}となり、準備金、ハードウェア、格付けのあるリース先の対象賃料で賄えるのは${cover}です。${lower.ja}${isUnrated ? "リース先が格付けを取得すれば、その賃料も算入されます。" : ""}担保不足のまま進めるには、案件ファイルに${field}と記載して申請してください。目論見書の冒頭に担保不足が記載されます。`,
+      en: `The loan has a gap of ${amount}${acceptedAssets > 0n ? `, but only ${money(acceptedAssets)} is accepted` : ""}. If the borrower stops paying on ${day}, it owes ${owed} at a sale ${counted(dayCount, "day")} later, and the reserve, the hardware and rated lessees' listed rent cover ${cover}. ${remedy("en")} To go on with the gap, write ${field} into the deal file and submit it as an application; its prospectus then states the gap first.`,
+      ja: `この融資には${amount}の担保不足があります${acceptedAssets > 0n ? `が、承諾済みの額は${money(acceptedAssets)}です` : ""}。借り手が${day}に支払いを止めると、${dayCount}日後の売却時の債務は${owed}となり、準備金、ハードウェア、格付けのあるリース先の対象賃料で賄えるのは${cover}です。${remedy("ja")}担保不足のまま進めるには、案件ファイルに${field}と記載して申請してください。目論見書の冒頭に担保不足が記載されます。`,
     }),
   ];
 }

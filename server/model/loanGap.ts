@@ -23,7 +23,11 @@ export interface GapInputs {
   readonly fromAt: bigint;
   readonly nextIndex: number;
   /** The senior classes, in the order of `terms.classes`. Before the draw, `scheduleOf` the target is the schedule. */
-  readonly seniors: readonly { readonly outstandingAssets: bigint; readonly schedule: Schedule }[];
+  readonly seniors: readonly {
+    readonly outstandingAssets: bigint;
+    readonly interestDueAssets?: bigint;
+    readonly schedule: Schedule;
+  }[];
   /** What the reserve holds. Rent that would fill it later does not count. */
   readonly reserveAssets: bigint;
   /** What the hardware of all lots brings at a time: see `sumSecurity`. */
@@ -46,9 +50,10 @@ export interface Gap {
   readonly rentAssets: bigint;
 }
 
-export function measureGap(inputs: GapInputs): Gap {
+export function measureGap(written: GapInputs): Gap {
+  const inputs = { ...written, terms: { ...written.terms, fees: listHighestFees(written) } };
   const { terms, fromAt, nextIndex, seniors } = inputs;
-  let debts = seniors.map(({ outstandingAssets }) => outstandingAssets);
+  let debts = seniors.map(({ outstandingAssets, interestDueAssets = 0n }) => outstandingAssets + interestDueAssets);
   let widest = measureAfter(inputs, debts, nextIndex - 1, fromAt);
   for (let index = nextIndex; index < countDates(terms) - 1; index++) {
     debts = payLeast(inputs, debts, index);
@@ -61,6 +66,32 @@ export function measureGap(inputs: GapInputs): Gap {
 /** The payment dates of the longest class. */
 export function countDates({ classes }: FacilityTerms): number {
   return Math.max(...classes.map(({ termMonthCount }) => termMonthCount));
+}
+
+/**
+ * What a cap cuts off a fee stays owed, and ranks before the lenders on later dates. A borrower can run that up with rent
+ * that it pays itself. So a fee counts at its cap, if the rent that just pays a date's debt service would reach that.
+ */
+function listHighestFees({ terms, seniors }: GapInputs): FacilityTerms["fees"] {
+  const services = Array.from({ length: countDates(terms) - 1 }, (_, index) => {
+    const periodSec = dateAt(terms, index + 1) - dateAt(terms, index);
+    const dues = seniors.map(({ schedule }, place) => {
+      const one = terms.classes[place]!;
+      const instalment =
+        one.principalKind === "Sequential" ? 0n : leftAfter(schedule, index - 1) - leftAfter(schedule, index);
+      return (
+        instalment + (schedule.startAssets * findHighestCouponBps(terms, one) * periodSec) / (BPS * BigInt(YEAR_SEC))
+      );
+    });
+    return sum(dues);
+  });
+  const neededAssets = services.reduce(max, 0n) + sum(terms.fees.map(({ fixedAssets }) => fixedAssets));
+  const netBps = BPS - sum(terms.fees.map(({ collectionsBps }) => collectionsBps));
+  return terms.fees.map((fee) =>
+    fee.collectionsBps > 0n && (fee.capAssets - fee.fixedAssets) * netBps < neededAssets * fee.collectionsBps
+      ? { ...fee, fixedAssets: fee.capAssets }
+      : fee,
+  );
 }
 
 /** The gap if the date of this index is the last that the borrower pays. */

@@ -164,6 +164,12 @@ describe("The ways to create a facility", function () {
     expect(await refuse(world.cast.admin, creation(lotId))).to.contain(`These lack one: lot ${lotId}.`);
   });
 
+  it("refuse a loan whose lease on the chain has a longer cure period than its file", async () => {
+    const lotId = await letLot((terms) => ({ ...terms, payment: { ...terms.payment, cureSec: 111 * DAY_SEC } }));
+    writeDeal({ letting: { maxUnpaidDays: 0 } });
+    expect(await refuse(world.cast.admin, creation(lotId))).to.contain("has 121 days to pay and to cure");
+  });
+
   it("refuse a file's own terms, also at the API, and still give its report", async () => {
     const { admin, operator, lessees } = world.cast;
     const lotId = await letLot();

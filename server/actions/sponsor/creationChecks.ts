@@ -92,11 +92,17 @@ export async function readOffer(chain: Chain, data: string, deal?: Deal): Promis
   const { contracts, deployment } = chain;
   const { asset, raiseUntilAt: fundedAt } = settings;
   const [nowAt, { decimalCount }] = [await chainTimeAt(chain), await unitOf(chain, asset)];
+  const unpaidSecs = await readInPages(listings, async ({ leaseId }) => {
+    if (leaseId === 0n) return 0n;
+    const { dueSec, cureSec } = (await contracts.leases.lease(leaseId)).terms.payment;
+    return dueSec + cureSec;
+  });
   return {
     terms,
     isLoan: borrower !== undefined,
     fundedAt,
     lots: await readInPages(listings, (listing) => readOfferedLot(chain, listing, { asset, fundedAt, nowAt }, deal)),
+    unpaidSec: unpaidSecs.reduce(max, 0n),
     indexBps: await readInPages(terms.classes, async ({ floating }) => {
       if (floating === undefined) return 0n;
       const { rateE7 } = await contracts.referenceRates!.rateBefore(floating.indexId, nowAt + 1n);

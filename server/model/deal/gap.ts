@@ -1,5 +1,6 @@
 import { ZeroAddress } from "ethers";
 
+import { DAY_SEC } from "../../protocol/seconds.ts";
 import { BPS } from "../../protocol/units.ts";
 import { amountOf, rentOf, type Deal, type DealLease } from "../dealFile.ts";
 import { calendarOf, facilityTermsOf, later } from "../dealTerms.ts";
@@ -22,6 +23,7 @@ export function makeOffer(written: Deal): Offer {
   // A file's age of a lot counts, because the chain will count it too.
   const { lots: agedLots } = written;
   const deal = withoutAssumptions(written);
+  const listed = deal.leases.filter(({ pricing }) => pricing === "TakeOrPay");
   return {
     terms: facilityTermsOf(
       deal,
@@ -31,7 +33,7 @@ export function makeOffer(written: Deal): Offer {
     fundedAt: BigInt(calendarOf(deal).fundedAt),
     lots: deal.lots.map((lot, index) => {
       const aged = { ...lot, ageMonths: agedLots[index]!.ageMonths ?? 0 };
-      const lease = deal.leases.find((one) => one.lot === index && one.pricing === "TakeOrPay");
+      const lease = listed.find((one) => one.lot === index);
       const rents = lease === undefined ? [] : listFirmRents(deal, lease);
       return {
         bookAssetsAt: (timeAt) => BigInt(Math.floor(bookOf(deal, aged, Number(timeAt)))),
@@ -41,6 +43,7 @@ export function makeOffer(written: Deal): Offer {
         optionAssets: amountOf(deal, lease?.purchase ?? "0") || undefined,
       };
     }),
+    unpaidSec: BigInt(Math.max(0, ...listed.map(({ dueDays, cureDays }) => dueDays + cureDays)) * DAY_SEC),
     indexBps: deal.classes.map(({ floating }) =>
       floating === undefined ? 0n : BigInt(Math.min(Math.max(floating.assumedBps, floating.floorBps), floating.capBps)),
     ),

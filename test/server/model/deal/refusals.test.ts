@@ -9,8 +9,10 @@ import { listRefusals } from "../../../../server/model/deal/refusals.ts";
 import { reviewedDeal, reviewOf } from "../../../../server/model/deal/review.ts";
 import { dealTemplate } from "../../../../server/model/deal/template.ts";
 import { parseDeal } from "../../../../server/model/dealFile.ts";
-import { measureOfferedGap } from "../../../../server/model/debtLimits.ts";
+import { measureOfferedGap, sumSecurity } from "../../../../server/model/debtLimits.ts";
 import { offerLeasedLot } from "../../../../server/model/financing/offeredLot.ts";
+import { measureGap } from "../../../../server/model/loanGap.ts";
+import { scheduleOf } from "../../../../server/model/schedule.ts";
 import { RESIDUAL_BPS } from "../../../../server/protocol/hardware/gpuModels.ts";
 import { YEAR_SEC } from "../../../../server/protocol/seconds.ts";
 import { DEAL_RULES } from "../../../../server/schemas/applications.ts";
@@ -68,6 +70,31 @@ describe("The gap of a loan", () => {
     const [reserveMonths, fees] = [0, [{ name: "manager", fixed: "10,000" }]];
     const more = measure(ballooned({ reserveMonths, fees })) - measure(ballooned({ reserveMonths }));
     expect(more).to.be.within(80_000, 90_000);
+  });
+
+  it("counts a fee at its cap if the borrower can run up its arrears with rent that it pays itself", () => {
+    const withFees = (...fees: object[]) => measure(ballooned({ operatingCosts: undefined, fees }));
+    const share = (collections: string, cap?: string) => ({ name: `fee ${collections}`, collections, cap });
+    // A date's instalment and interest are at most 195,000, and half of the rent that just pays them is as much.
+    expect(withFees(share("50%", "200,000"))).to.equal(withFees());
+    expect(withFees(share("50%", "150,000")) - withFees()).to.be.within(8 * 150_000, 9 * 150_000);
+    expect(withFees(share("60%"), share("45%"))).to.be.above(6_500_000);
+  });
+
+  it("counts overdue interest as debt", () => {
+    const { terms, fundedAt, lots } = makeOffer(parse(hourly()));
+    const { targetAssets } = terms.classes[0]!;
+    const senior = { outstandingAssets: targetAssets, schedule: scheduleOf(terms.classes[0]!, targetAssets) };
+    const inputs = { terms, fromAt: fundedAt, nextIndex: 0, reserveAssets: terms.initialReserveAssets };
+    const measureOwing = (interestDueAssets: bigint) =>
+      measureGap({ ...inputs, ...sumSecurity(terms, lots), seniors: [{ ...senior, interestDueAssets }] }).assets;
+    expect(measureOwing(0n)).to.be.at.most(0n);
+    expect(measureOwing(1_000_000_000_000n)).to.be.above(0n);
+  });
+
+  it("names the cap of a floating coupon as a remedy", () => {
+    expect(tell(hourly({ senior: { coupon: "5.5%", floating: "SOFR" } }))).to.contain("floating.cap");
+    expect(tell(ballooned())).not.to.contain("floating.cap");
   });
 
   it("counts a floating coupon at its cap", () => {
@@ -201,6 +228,11 @@ describe("A deal file that may not be created", () => {
     ["Deal_LtvLimit", loan({ covenants: { maxLtv: 0 } }), purchase({ covenants: { maxLtv: 0 } })],
     ["Deal_LtvLimit", loan({ covenants: { maxLtvBps: 12_001 } }), loan({ covenants: { maxLtvBps: 12_000 } })],
     ["Deal_LongCure", loan({ covenants: { covenantCureDays: 121 } }), loan({ covenants: { covenantCureDays: 120 } })],
+    [
+      "Deal_LongLeaseCure",
+      loan({ lease: { dueDays: 30, cureDays: 91 } }),
+      loan({ lease: { dueDays: 30, cureDays: 90 } }),
+    ],
     ["Deal_Gap", ballooned(), hourly()],
     ["Deal_LooseRent", purchase({ lease: { sla: [{ availability: "99%", credit: "1%" }] } }), purchase()],
     [
