@@ -54,10 +54,11 @@ export function measureGap(written: GapInputs): Gap {
   const inputs = { ...written, terms: { ...written.terms, fees: listHighestFees(written) } };
   const { terms, fromAt, nextIndex, seniors } = inputs;
   let debts = seniors.map(({ outstandingAssets, interestDueAssets = 0n }) => outstandingAssets + interestDueAssets);
-  let widest = measureAfter(inputs, debts, nextIndex - 1, fromAt);
+  let unaided = debts;
+  let widest = measureAfter(inputs, debts, 0n, nextIndex - 1, fromAt);
   for (let index = nextIndex; index < countDates(terms) - 1; index++) {
-    debts = payLeast(inputs, debts, index);
-    const gap = measureAfter(inputs, debts, index, max(fromAt, dateAt(terms, index)));
+    [debts, unaided] = [payLeast(inputs, debts, index, true), payLeast(inputs, unaided, index, false)];
+    const gap = measureAfter(inputs, debts, minus(sum(unaided), sum(debts)), index, max(fromAt, dateAt(terms, index)));
     if (gap.debtAssets > 0n && gap.assets > widest.assets) widest = gap;
   }
   return widest;
@@ -77,8 +78,8 @@ function listHighestFees({ terms, seniors }: GapInputs): FacilityTerms["fees"] {
     const periodSec = dateAt(terms, index + 1) - dateAt(terms, index);
     const dues = seniors.map(({ schedule }, place) => {
       const one = terms.classes[place]!;
-      const instalment =
-        one.principalKind === "Sequential" ? 0n : leftAfter(schedule, index - 1) - leftAfter(schedule, index);
+      const isRegular = one.principalKind !== "Sequential" && index < one.termMonthCount - 1;
+      const instalment = isRegular ? leftAfter(schedule, index - 1) - leftAfter(schedule, index) : 0n;
       return (
         instalment + (schedule.startAssets * findHighestCouponBps(terms, one) * periodSec) / (BPS * BigInt(YEAR_SEC))
       );
@@ -94,8 +95,17 @@ function listHighestFees({ terms, seniors }: GapInputs): FacilityTerms["fees"] {
   );
 }
 
-/** The gap if the date of this index is the last that the borrower pays. */
-function measureAfter(inputs: GapInputs, debts: readonly bigint[], index: number, at: bigint): Gap {
+/**
+ * The gap if the date of this index is the last that the borrower pays. It could have kept what it has added to the rent,
+ * as far as the next half year's rent makes that up before a default. So that much of the rent does not count.
+ */
+function measureAfter(
+  inputs: GapInputs,
+  debts: readonly bigint[],
+  addedAssets: bigint,
+  index: number,
+  at: bigint,
+): Gap {
   const { terms } = inputs;
   const debtAssets = sum(debts);
   const yearly = sum(debts.map((assets, place) => assets * findHighestCouponBps(terms, terms.classes[place]!)));
@@ -104,7 +114,9 @@ function measureAfter(inputs: GapInputs, debts: readonly bigint[], index: number
   const saleSec = max(LEAST_SALE_SEC, dateAt(terms, index + 1) + waitSec - at);
   const interestAssets = ceilDiv(yearly * saleSec, BPS * BigInt(YEAR_SEC));
   const bookAssets = inputs.bookAssetsAt(at + saleSec);
-  const rentAssets = sumNetRent(inputs, index, at, at + saleSec);
+  const soon = { ...inputs, rents: inputs.rents.filter(({ endAt }) => endAt <= at + BEHIND_SEC) };
+  const keptAssets = min(addedAssets, max(0n, sumNetRent(soon, index, at, at + BEHIND_SEC)));
+  const rentAssets = sumNetRent(inputs, index, at, at + saleSec) - keptAssets;
   const assets = debtAssets === 0n ? 0n : debtAssets + interestAssets - reserveAssets - bookAssets - rentAssets;
   return { assets, at, saleSec, debtAssets, interestAssets, reserveAssets, bookAssets, rentAssets };
 }
@@ -126,11 +138,16 @@ export function discountTo(terms: FacilityTerms, saleAt: bigint): (assets: bigin
 
 /**
  * The most that each class is owed after a date. The firm rent pays the classes in order. Beyond that, the borrower pays
- * only what a default enforces: a class that matures, and the interest and instalments of the first class that has not
- * matured, even if rent seems to repay that class earlier. A sequential class has no instalments, and behind another class
+ * only what a default enforces: a class that matures and, if it `isAiding`, the interest and instalments of the first class
+ * that has not matured, even if rent seems to repay that class earlier. A sequential class has no instalments, and behind another class
  * it need not get any principal.
  */
-function payLeast({ terms, seniors, rents, fromAt, nextIndex }: GapInputs, debts: readonly bigint[], index: number) {
+function payLeast(
+  { terms, seniors, rents, fromAt, nextIndex }: GapInputs,
+  debts: readonly bigint[],
+  index: number,
+  isAiding: boolean,
+) {
   const dueAt = dateAt(terms, index);
   const sinceAt = index === nextIndex ? fromAt : dateAt(terms, index - 1);
   const own = rents.filter(({ endAt }) => endAt <= dueAt && (index === nextIndex || endAt > sinceAt));
@@ -144,7 +161,7 @@ function payLeast({ terms, seniors, rents, fromAt, nextIndex }: GapInputs, debts
     const dueLeftAssets = isSequential && !isFirst ? assets : min(assets, leftAfter(seniors[place]!.schedule, index));
     const paidAssets = min(cashAssets, owedAssets - dueLeftAssets);
     cashAssets -= paidAssets;
-    const enforcedAssets = !isFirst ? owedAssets : isSequential ? assets : dueLeftAssets;
+    const enforcedAssets = !isFirst || !isAiding ? owedAssets : isSequential ? assets : dueLeftAssets;
     const isOver = index >= one.termMonthCount - 1 || seniors[place]!.outstandingAssets === 0n;
     isFirst &&= isOver;
     return isOver ? 0n : min(owedAssets - paidAssets, enforcedAssets);

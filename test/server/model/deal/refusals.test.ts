@@ -81,6 +81,14 @@ describe("The gap of a loan", () => {
     expect(withFees(share("60%"), share("45%"))).to.be.above(6_500_000);
   });
 
+  it("takes no tranche's balloon for a date's debt service", () => {
+    const classes = [
+      { ...TEMPLATE.classes[0], principal: "4m", months: 30, balloon: "500,000" },
+      { ...TEMPLATE.classes[0], name: "B", principal: "500,000" },
+    ];
+    expect(measure({ ...hourly(), classes })).to.equal(0);
+  });
+
   it("counts overdue interest as debt", () => {
     const { terms, fundedAt, lots } = makeOffer(parse(hourly()));
     const { targetAssets } = terms.classes[0]!;
