@@ -150,7 +150,7 @@ describe("An order that is financed as a series of facilities", function () {
       return { ...file, lots, classes: [{ principal, coupon: "9.5%", schedule: schedule.map(String) }] };
     }
 
-    /** Plays the facilities to their end. In enforcement the stranger pays 65 % of book value, as the report assumes. */
+    /** Plays the facilities to their end. No agent lowers a floor, and the stranger pays 65 % of book value. */
     async function finish(all: (readonly [Made, bigint[]])[]) {
       for (let month = LATE_MONTH + 1; month <= 45; month++) {
         await w.until(month);
@@ -173,8 +173,8 @@ describe("An order that is financed as a series of facilities", function () {
         [first, [first.lotId]],
         [second, [second.lotId]],
       ]);
-      expect(unpaid[1]).to.be.closeTo(2_147_242, 1_000);
-      expect(lender).to.be.closeTo(-430_878, 1_000);
+      expect(unpaid[1]).to.be.closeTo(2_635_178, 1_000);
+      expect(lender).to.be.closeTo(-732_892, 1_000);
       expect(spv).to.be.closeTo(1_062_865, 1_000);
     });
 
@@ -202,7 +202,7 @@ describe("An order that is financed as a series of facilities", function () {
         [both, [lotId, first.lotId]],
       ]);
       expect(unpaid).to.deep.equal([0, 0]);
-      expect(lender).to.be.closeTo(2_256_551, 1_000);
+      expect(lender).to.be.closeTo(2_299_175, 1_000);
     });
   });
 });

@@ -105,6 +105,7 @@ describe("Commands played to their end", () => {
         await unpaid.restore();
         await wait(1);
         await loan.facility.declareCoverage(small!, (Math.floor((await w.time.latest()) / DAY) - 2) * DAY);
+        await w.done(w.admin, `staff give-roles --facility ${loan.address}`);
         await w.done(w.admin, `workout release-lost --lot ${small}`);
         await w.time.increase(7 * DAY);
         await w.asset.mint(w.admin, 10n ** 14n);
@@ -114,7 +115,7 @@ describe("Commands played to their end", () => {
         const offered = await w.mark();
         await expectMoved(w.stranger, `operator buy --lot ${large}`, "priceAssets", -1);
         await offered.restore();
-        await expectResumed(w.operator, `workout pay-off --facility ${loan.address}`, 4);
+        await expectResumed(w.operator, `workout pay-off --facility ${loan.address}`, 2);
         for (let count = 0; count < 3; count++) await wait(20);
         for (const index of loan.tokens.keys()) expect(await loan.facility.claimAssets(index)).to.equal(0n);
       });
