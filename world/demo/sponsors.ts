@@ -45,7 +45,7 @@ export async function answerApplication(
   if (!scene.takesNewBusiness) return;
   const issuer = await contextOf(scene, scene.cast.offices.ISSUER);
   if (facility !== null) {
-    if ((await findMisassigned(issuer, facility)).length > 0) await giveRoles(scene, facility);
+    await openRaise(scene, issuer, facility);
     await raise(scene, issuer, await dossierOf(issuer, applicationId), facility);
     return;
   }
@@ -58,6 +58,14 @@ export async function answerApplication(
     const reason = printable(String(refusal?.facts["en"] ?? messageOf(refusal ?? error))).slice(0, MAX_REASON_LENGTH);
     await act(scene, scene.cast.offices.ISSUER, (own) => planClosing(own, applicationId, reason));
   }
+  const created = (await dossierOf(issuer, applicationId)).facility;
+  if (created !== null) await openRaise(scene, issuer, created);
+}
+
+/** The administrator gives a facility its roles, without which nobody can subscribe. */
+async function openRaise(scene: Scene, context: ActionContext, facility: string): Promise<void> {
+  await serve(scene, facility);
+  if ((await findMisassigned(context, facility)).length > 0) await giveRoles(scene, facility);
 }
 
 async function approve(scene: Scene, context: ActionContext, dossier: Dossier): Promise<void> {

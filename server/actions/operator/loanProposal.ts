@@ -115,13 +115,13 @@ export async function proposeLoan(
   });
   const sizing = sizingOf(leased, leftCount, wishes);
   const limits = loanLimitsOf(leased, closing, sizing);
-  demand(limits.byValueAssets > 0n, "Loan_TooSmall", {
-    en: "The lot's value carries no loan over this term. Its age, downtime or a cheap purchase option can cause that. Try a shorter term.",
-    ja: "ロットの価値では、この期間の融資を受けられません。経年、停止時間、低い購入オプション価格が原因になります。期間を短くしてください。",
-  });
   demand(limits.byCoverAssets > 0n, "Loan_TooSmall", {
     en: "The operating costs leave too little of the rent for a loan. If power or colocation costs you less than assumed, name your own prices.",
     ja: "運営実費を差し引くと、返済に充てる賃料が残りません。電力やコロケーションが想定より安い場合は、実際の単価を指定してください。",
+  });
+  demand(limits.byValueAssets > 0n, "Loan_TooSmall", {
+    en: "The lot's value carries no loan over this term. Its age, downtime or a cheap purchase option can cause that. Try a shorter term.",
+    ja: "ロットの価値では、この期間の融資を受けられません。経年、停止時間、低い購入オプション価格が原因になります。期間を短くしてください。",
   });
   const mostAssets = min(limits.byCoverAssets, limits.byValueAssets);
   const tokenAssets = 10n ** BigInt(unit.decimalCount);

@@ -4,6 +4,7 @@ import { raiseEndOf } from "../../model/deal/raiseEnd.ts";
 import { FACILITY_STATES } from "../../protocol/deal.ts";
 import { termsDigest } from "../../protocol/leaseTerms.ts";
 import { counted } from "../../protocol/plural.ts";
+import { findMisassigned } from "../../protocol/securityAgent.ts";
 import { domainOf } from "../../protocol/typed.ts";
 import { formatAssets } from "../../protocol/units.ts";
 import { drawDeadlineText } from "../../wording/raiseDeadlines.ts";
@@ -311,7 +312,7 @@ async function facilityStages(
 
 /** A loan's raise is full only when its borrower has subscribed to the residual class. */
 async function borrowerTurn(
-  { contracts }: ActionContext,
+  { contracts, deployment }: ActionContext,
   { deal, operator, unit }: Dossier,
   facility: string,
 ): Promise<{ lines: Text[]; moves: Move[] }> {
@@ -330,5 +331,6 @@ async function borrowerTurn(
     command: `invest subscribe --facility ${facility} --class ${classIndex} --amount ${formatAssets(amount, unit.decimalCount)}`,
     plan: (own) => subscribe.plan(own, { facility, class: { facility, classIndex, token }, amount }),
   };
-  return { lines: [line], moves: [move] };
+  const isOpen = (await findMisassigned({ contracts, deployment }, facility)).length === 0;
+  return { lines: [line], moves: isOpen ? [move] : [] };
 }

@@ -29,8 +29,8 @@ export const LOAN_TERMS = {
   reserveMonths: 3,
   minMonths: 6,
   usualMonths: 60,
-  /** Time for the issuer's delay and the raise. */
-  leadDays: 7,
+  /** Time for the issuer's delay, the administrator's, and then the raise. */
+  leadDays: 12,
   /** The cover has room for the interest of a raise that ends this much before its day. */
   earlyDays: 14,
 };

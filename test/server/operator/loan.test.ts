@@ -272,6 +272,11 @@ describe("operator borrow", function () {
     expect(await run(`operator advance --lot ${SILENT}`)).to.contain("in the way: The lot has never reported");
   });
 
+  it("leaves five days for the raise after the delays of the issuer and the administrator", async () => {
+    const leftSec = Number((await proposed()).closingAt) - (await headAt(world.provider));
+    expect(leftSec - ROLES.ISSUER.delaySec - ROLES.ADMIN.delaySec).to.be.at.least(5 * DAY_SEC);
+  });
+
   it("takes the operator's own terms, and says why it refuses others", async () => {
     const [usual, dear] = [await proposed(), await proposed("--power-price 0.30 --amount 50000")];
     expect(dear.principalAssets).to.equal(String(50_000n * USD));
@@ -355,6 +360,9 @@ describe("operator borrow", function () {
       const [noAgent, noRole] = ["govern grant AGENT", "staff give-roles"];
       const applicationId = /--application (\d+)/.exec(show)![1]!;
       expect(await planRestOfApply(await borrower(), applicationId, FORMAT).catch(codeOf)).to.equal("Agent_NoRoles");
+      const readStage = async () => (await appliedLoanOf(await borrower(), applicationId))!.stage;
+      expect(await readStage()).to.equal("issuer");
+      expect(await run(show)).not.to.contain("rackbond invest subscribe");
       await send(authority.revokeRole(ROLES.AGENT.roleId, admin.address));
       expect(await run(show))
         .to.contain(noAgent)
@@ -367,6 +375,7 @@ describe("operator borrow", function () {
       for (const [, line] of (await run(show)).matchAll(/Meanwhile \(admin\): rackbond (.*)/g))
         await run(line!, false, admin);
       expect(await run(show)).not.to.contain(noRole);
+      expect(await readStage()).to.equal("apply");
     });
 
     it("goes the sponsor's way to the promised draw", async () => {

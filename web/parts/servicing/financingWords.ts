@@ -37,6 +37,8 @@ export const financingWords = withLabels({
     needsCredential: "Get the credential that you need after the approval.",
     application: (id: string) => `Details of application ${id}`,
     declined: (id: string, reason: string) => `Application ${id} was declined: ${reason}`,
+    waitsForRoles:
+      "The issuer has approved your loan. Come back when the administrator has given the security agent its powers, which can take five days. Nobody can subscribe until then.",
     waitsForIssuer:
       "You have applied. Come back to sign the prospectus after the issuer's approval: it names the facility, which exists only then.",
     lacksDeposit: "You have applied. The performance deposit does not show as paid yet, which can take a moment.",
@@ -157,6 +159,8 @@ export const financingWords = withLabels({
     needsCredential: "承認後に必要となる保有資格を取得してください。",
     application: (id) => `申請${id}の詳細`,
     declined: (id, reason) => `申請${id}は却下されました：${reason}`,
+    waitsForRoles:
+      "発行者が融資を承認しました。管理者が担保エージェントに権限を設定した後に、このページで続けてください。設定には5日かかることがあり、それまでは誰も申し込めません。",
     waitsForIssuer:
       "申し込みを受け付けました。目論見書には承認時に作成される案件を記載するため、発行者の承認後にこのページで署名してください。",
     lacksDeposit:

@@ -27,7 +27,7 @@ export function AppliedPart({ applied }: { applied: AppliedLoan }) {
   const isBegun = raise?.advance.state === "Funding";
   const status = {
     apply: raise === null ? words.lacksDeposit : words.approved(until),
-    issuer: words.waitsForIssuer,
+    issuer: raise === null ? words.waitsForIssuer : words.waitsForRoles,
     investors: words.waitsForInvestors(amount(raise?.raisedAssets), amount(loan.principalAssets), until),
     draw: isBegun ? words.drawBegun : words.subscribed(raise?.equityAssets === 0n ? day(loan.lastDrawAt) : until),
     lapsed: raise === null ? words.notApproved : words.notSubscribed,
