@@ -5,6 +5,7 @@ import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import hre, { network } from "hardhat";
 import Mocha from "mocha";
+import { keepFractions } from "../checks/fractions.ts";
 import { leaveOutTraces } from "../checks/withoutTraces.ts";
 import { switchedOn } from "./schemata.ts";
 import { countReached, switchOn } from "./sourceSwitch.ts";
@@ -59,6 +60,7 @@ let reached = new Set<number>();
 let isRecording = false;
 let runCounts: Record<number, number> | undefined;
 
+keepFractions(hre);
 if (!isSolidity) leaveOutTraces(hre);
 
 registerHooks({
