@@ -309,7 +309,7 @@ describe("an operator", function () {
   });
 });
 
-describe("the operator of a lot that investors have bought", function () {
+describe("the operator of a lot that secures its loan", function () {
   this.timeout(1_800_000);
 
   it("sees its fee for operating costs, and withdraws it", async () => {
@@ -321,9 +321,12 @@ describe("the operator of a lot that investors have bought", function () {
     const visitor = await stage.visit("/operator/financing?lot=1", { wallet: cast.operator });
     try {
       await connect(visitor);
-      const fee = visitor.page.getByTestId("fee");
-      expect(await fee.innerText()).to.contain(amountText(feeAssets, 6, "en"));
-      await fee.getByRole("button", { name: "Withdraw your money" }).click();
+      const loan = visitor.page.getByTestId("own-loan");
+      await loan
+        .getByText(amountText(feeAssets, 6, "en"))
+        .first()
+        .waitFor();
+      await loan.getByRole("button", { name: "Withdraw your money" }).click();
       await confirmAll(visitor.page);
       expect((await balance()) - before).to.equal(feeAssets);
     } finally {
