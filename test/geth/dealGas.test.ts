@@ -83,10 +83,10 @@ describe("The gas of a large deal on Geth", () => {
     ["rules and bonds", 40n],
     ["rules and bonds", 45n],
     ["rules and bonds", 50n],
+    ["neither", 57n],
     ["neither", 58n],
-    ["neither", 59n],
+    ["neither", 61n],
     ["neither", 62n],
-    ["neither", 63n],
   ] as const)
     it(`is as stated for refinancing ${lotCount} listed lots with ${kind}`, async () => {
       const w = await letLots(lotCount);

@@ -39,7 +39,7 @@ describe("deploying to Geth under Amsterdam", () => {
       expect(code, said).to.equal(0);
       return Number((JSON.parse(out) as { gasUnits: string }).gasUnits);
     };
-    return { folder, geth, run, gasOf };
+    return { folder, geth, front, run, gasOf };
   }
 
   const refusals: [string, RegExp, Partial<GethOptions>, string, object][] = [
@@ -62,11 +62,11 @@ describe("deploying to Geth under Amsterdam", () => {
     });
 
   it("finishes a system and a facility, for about the gas of their dry runs", async () => {
-    const { folder, geth, gasOf } = await start();
+    const { folder, geth, front, gasOf } = await start();
     const plannedGas = await gasOf([...DEPLOY, "--dry-run"]);
     expect((await gasOf(DEPLOY)) / plannedGas).to.be.within(0.95, 1);
-    const startOn = `${new Date().getFullYear() + 2}-01-01`;
-    const provider = await connectChain(geth.url, geth.chainId);
+    const startOn = new Date(Date.now() + 60 * 86_400_000).toISOString().slice(0, 8) + "01";
+    const provider = await connectChain(front.url, geth.chainId);
     closing.add(() => provider.destroy());
     await openDealLot(folder, provider, startOn);
     const facility = [...facilityArgs(folder, startOn), "--json", "--state", "own.json"];
