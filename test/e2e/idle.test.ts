@@ -78,7 +78,7 @@ describe("an idle tab", function () {
   }
 
   before(async () => {
-    world = await startWorld({ isPurchase: true });
+    world = await startWorld({ isListed: true });
     program = await startRunning(world, join(world.folder, "program"));
     borrower = world.cast.investors[0]!;
     await runHour(world, program);
