@@ -79,7 +79,7 @@ const STATES: Record<string, State> = {
 
 /** Fails if a state is shown wrongly on a phone, or if the tranche in the address is not the chosen one. */
 export async function checkFacilityStates(stage: Stage): Promise<void> {
-  const { page, context } = await stage.visit(`/facilities/${stage.performing}?tranche=1`, { width: 390, height: 844 });
+  const { page, context } = await stage.visit(`/facilities/${stage.raising}?tranche=1`, { width: 390, height: 844 });
   try {
     await page.getByText(/In the base case, .+ of Equity brings/).waitFor();
     await page.getByRole("radio", { name: /^Senior/ }).click();

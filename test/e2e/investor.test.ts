@@ -134,7 +134,7 @@ describe("investor's story", function () {
     );
     expect(text).to.match(/Reserve\s+\S+ tUSD\s+Cash that pays the senior tranche when rent is short/);
     expect(text).to.match(/Debt service coverage\s+\d\.\d\d×\s+Rent after fees \(.+\) divided by/);
-    expect(text).to.contain("The investors own the hardware");
+    expect(text).to.contain("A loan on the operator's hardware");
     expect(text).to.contain("The limit is 120% because the value is after safety discounts.");
     expect(text).to.match(/What can go wrong[^]+The collateral value can fall by \d+%/);
     expect(text).to.match(/Demo Sponsor\s*\(self-declared\)\s+0x\w{4}…\w{4}/);
@@ -154,7 +154,7 @@ describe("investor's story", function () {
       "Reports",
     ]);
     expect(await page.getByTestId("answers").innerText()).to.match(
-      /one lessee’s future rent[^]+owes all the remaining rent[^]+−[\d.]+%\s+of what Senior is owed/,
+      /one lessee’s future rent[^]+Its lessee cannot leave before then[^]+−[\d.]+%\s+of what Senior is owed/,
     );
     const lots = page.getByRole("region", { name: "The lots" });
     for (const place of [4, 5, 6, 7]) {
@@ -196,12 +196,13 @@ describe("investor's story", function () {
     expect(text).to.match(
       /Compounded, until \w+ 20\d\d[^]+Shares, at 0\.9\d{3}[^]+100\.\d\d% of the 0\.9\d{3} of principal/,
     );
-    const { outcomes } = (await (
+    const { defaultLossAssets } = (await (
       await fetch(`${stage.url}/v1/facilities/${stage.performing}/outcomes`)
     ).json()) as EquityOutcomes;
     const { outstandingAssets } = await contracts().facility(stage.performing).classAt(0);
-    const loss = (100 * Number(outcomes[2]!.seniorLossAssets)) / Number(outstandingAssets);
+    const loss = (100 * Number(defaultLossAssets[0])) / Number(outstandingAssets);
     for (const said of [text, await shown("Loss if")]) expect(Number(LOSS.exec(said)![1])).to.be.closeTo(loss, 0.3);
+    await phone.page.goto(`/facilities/${stage.raising}`);
     await phone.page.getByRole("radio", { name: /^Equity/ }).click();
     await offer.getByText("nothing is promised").waitFor();
     expect(await offer.innerText())
@@ -210,7 +211,7 @@ describe("investor's story", function () {
     await unfold(phone.page, "How it works");
     await settled(phone.page);
     expect(await phone.page.innerText("#assumptions")).to.match(
-      /is paid\s+[\d.]+% a year[^]+all default, and GPU prices halve\s+100\.0% loss/,
+      /is paid\s+[\d.]+% a year[^]+all default, and GPU prices halve\s+9\d\.\d% loss/,
     );
     await phone.context.close();
   });
@@ -219,7 +220,7 @@ describe("investor's story", function () {
     // Nothing is traded during a raise, and this one ends when an operator comes.
     await stage.job.demo!.admit(new Wallet(id("an operator")).address, "operator");
     await page.goto(`/facilities/${stage.funding}`);
-    await shown("The operator owns the hardware");
+    await shown("A loan on the operator's hardware");
     await shown("Main risk");
     await panel().getByRole("link", { name: "Place an order" }).waitFor();
     await page.goto(`/facilities/${stage.funding}?tranche=1`);

@@ -26,7 +26,7 @@ export const dealWords = inBoth({
     },
     unwound: "Unwound",
     ownership: {
-      loan: "The operator owns the hardware, and borrows against it.",
+      loan: "A loan on the operator's hardware.",
       purchase: "The investors own the hardware.",
       undeclared: "The hardware's owner is not declared.",
     },
