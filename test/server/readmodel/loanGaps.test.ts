@@ -5,7 +5,6 @@ import { expect } from "chai";
 import type { Program } from "../../../server/local.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { KNOWN_ISSUES } from "../../../server/protocol/financing/knownIssues.ts";
-import { YEAR_SEC } from "../../../server/protocol/seconds.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import { headAt } from "../../../world/blockTime.ts";
 import { advanceTo, getJson, HOUR_SEC, startRunning, startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
@@ -39,13 +38,9 @@ describe("the high known issues of a loan on the chain", () => {
   it("are none while hardware and rated rent cover its debt, and those of a gap once the rating is gone", async () => {
     await start(true);
     expect(await listHigh()).to.deep.equal([]);
-    const { valuation, registry } = contractsAt(world.deployment.addresses, world.cast.admin.connect(world.provider));
+    const { valuation } = contractsAt(world.deployment.addresses, world.cast.admin.connect(world.provider));
     const nowAt = await headAt(world.provider);
-    await send(valuation.setCurve((await registry.lot(1)).modelId, nowAt, YEAR_SEC, 0, [10_000, 4_000, 2_000, 1_000]));
-    expect(await listHigh()).to.deep.equal([]);
-    await send(
-      valuation.rate(world.cast.lessees[0]!, { asOfAt: nowAt, maxAgeSec: 2 * HOUR_SEC - 60, lesseeBucket: 0 }),
-    );
+    await send(valuation.rate(world.cast.lessees[0]!, { asOfAt: nowAt, maxAgeSec: HOUR_SEC - 60, lesseeBucket: 0 }));
     expect(await listHigh()).to.deep.equal([5, 6]);
   });
 

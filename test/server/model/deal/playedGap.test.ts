@@ -104,7 +104,7 @@ describe("The largest loan without a gap, played to its sale", () => {
     const random = randomOf(Number(process.env["SUITE_SEED"] ?? 1));
     const pick = <T>(...choices: T[]) => choices[Math.floor(random() * choices.length)]!;
     for (let count = 0; count < (IS_DEEP ? 400 : 20); count++) {
-      const changes = { reserveMonths: pick(0, 3, 6, 12), minDscr: pick("0", "1.35x") };
+      const changes = { reserveMonths: pick(0, 3, 6, 12), minDscr: pick("0x", "1.35x") };
       const shape = {
         eighths: pick(0, 1, 2, 3, 4, 5, 6, 8),
         balloon: pick(0, 0.1, 0.2, 0.4),
