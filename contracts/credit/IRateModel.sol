@@ -7,11 +7,11 @@ import {Market, MarketParams} from "./Market.sol";
 // 256 bits, so that no market can be locked by an overflow.
 uint256 constant MAX_RATE_PER_SECOND_WAD = 100e18 / uint256(365 days);
 
-/// @title The rate model of a market. `borrowRate` is not a view, so that a model can adapt with each accrual.
+/// @title The rate model of a market.
 interface IRateModel {
     /// @notice The borrow rate per second since the last accrual, before compounding.
     function borrowRate(
         MarketParams calldata params,
         Market calldata market
-    ) external returns (uint256 ratePerSecondWad);
+    ) external view returns (uint256 ratePerSecondWad);
 }

@@ -1,25 +1,32 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
+import {IShareFacts} from "../credit/Loan.sol";
 import {IPrice} from "../valuation/IPrice.sol";
 
-/// @title A price source that can say that its collateral is worth nothing, or that its price is unknown.
-contract MockPrice is IPrice {
+/// @title A price source whose price and facts a test sets.
+contract MockPrice is IPrice, IShareFacts {
+    uint256 public aliveAt;
+    bool public isEnding;
     uint256 private _price;
     bool private _isKnown;
 
-    error MockPrice_None(uint256 price, bool isKnown);
+    error MockPrice_None();
 
     function set(uint256 price_, bool isKnown) external {
         (_price, _isKnown) = (price_, isKnown);
     }
 
-    function price() external view returns (uint256) {
-        require(_isKnown && _price > 0, MockPrice_None(_price, _isKnown));
-        return _price;
+    function setAlive(uint256 aliveAt_) external {
+        aliveAt = aliveAt_;
     }
 
-    function isWorthless() external view returns (bool) {
-        return _isKnown && _price == 0;
+    function setEnding(bool isEnding_) external {
+        isEnding = isEnding_;
+    }
+
+    function price() external view returns (uint256) {
+        require(_isKnown, MockPrice_None());
+        return _price;
     }
 }

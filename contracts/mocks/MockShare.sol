@@ -21,6 +21,8 @@ contract MockShare is ERC20 {
     mapping(address account => bool) public isBarred;
     mapping(address account => bool) public isFrozen;
     mapping(address account => uint256) public getFrozenTokens;
+    mapping(address lost => address) public successorOf;
+    bool private _isFull;
 
     error MockShare_CannotReceive(address account);
     error MockShare_NothingToClaim(address account);
@@ -52,6 +54,14 @@ contract MockShare is ERC20 {
         getFrozenTokens[account] = frozenShares;
     }
 
+    function setSuccessor(address lost, address successor) external {
+        successorOf[lost] = successor;
+    }
+
+    function setFull(bool isFull) external {
+        _isFull = isFull;
+    }
+
     function setPaid(uint256 paidBps_) external {
         paidBps = paidBps_;
     }
@@ -72,6 +82,10 @@ contract MockShare is ERC20 {
 
     function claimableAssets(address account) external view returns (uint256) {
         return (_owedRay[account] + balanceOf(account) * (perShareRay - _countedRay[account])) / RAY;
+    }
+
+    function keepSeat(address) external view returns (bool) {
+        return !_isFull;
     }
 
     function canReceive(address account) external view returns (bool) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-/// @title The price source of a market, with the interface of Morpho Blue's oracle.
+/// @title The price source of a market.
 interface IPrice {
     /// @notice Loan assets per collateral share, scaled by 1e36 (adjusted for both tokens' decimals). Reverts if stale.
     function price() external view returns (uint256);

@@ -4,7 +4,7 @@ pragma solidity 0.8.37;
 import {AccessManager} from "@openzeppelin/contracts/access/manager/AccessManager.sol";
 import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {Strings} from "@openzeppelin/contracts/utils/Strings.sol";
-import {Order} from "../../contracts/exchange/IShareExchange.sol";
+import {Order} from "../../contracts/exchange/Order.sol";
 import {ShareExchange} from "../../contracts/exchange/ShareExchange.sol";
 import {MockShare} from "../../contracts/mocks/MockShare.sol";
 import {MockTether} from "../../contracts/mocks/MockTether.sol";

@@ -3,7 +3,7 @@ pragma solidity 0.8.37;
 
 import {AccessManager} from "@openzeppelin/contracts/access/manager/AccessManager.sol";
 import {LowLevelCall} from "@openzeppelin/contracts/utils/LowLevelCall.sol";
-import {Order} from "../../contracts/exchange/IShareExchange.sol";
+import {Order} from "../../contracts/exchange/Order.sol";
 import {ShareExchange} from "../../contracts/exchange/ShareExchange.sol";
 import {MockToken} from "../../contracts/mocks/MockToken.sol";
 import {MockValuation} from "../../contracts/mocks/MockValuation.sol";
