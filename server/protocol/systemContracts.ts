@@ -4,7 +4,6 @@ import { Disputes__factory } from "../../types/factories/bond/Disputes__factory.
 import { Faults__factory } from "../../types/factories/bond/Faults__factory.ts";
 import { Gate__factory } from "../../types/factories/compliance/Gate__factory.ts";
 import { ComputeMarket__factory } from "../../types/factories/compute/ComputeMarket__factory.ts";
-import { Leverage__factory } from "../../types/factories/credit/Leverage__factory.ts";
 import { Markets__factory } from "../../types/factories/credit/Markets__factory.ts";
 import { ShareExchange__factory } from "../../types/factories/exchange/ShareExchange__factory.ts";
 import { Facilities__factory } from "../../types/factories/facility/Facilities__factory.ts";
@@ -49,13 +48,12 @@ export const SYSTEM_FACTORIES = {
   faults: Faults__factory,
   disputes: Disputes__factory,
   exchange: ShareExchange__factory,
-  leverage: Leverage__factory,
   statements: AuditStatements__factory,
   ...OPTIONAL_FACTORIES,
 } as const;
 
 /** The contracts that only a deployment of an older version has. */
-const RETIRED_CONTRACTS = ["vault"] as const;
+const RETIRED_CONTRACTS = ["leverage", "vault"] as const;
 export type RetiredContract = (typeof RETIRED_CONTRACTS)[number];
 
 export type SystemContract = keyof typeof SYSTEM_FACTORIES | RetiredContract;

@@ -10,6 +10,7 @@ import { clausesOf } from "../sponsor/callWords.ts";
 import { listRoleItems } from "./facilityRoles.ts";
 import { inputOf, modelNameOf } from "./inputs.ts";
 import { unfrozenWarnings } from "./lostWallet.ts";
+import { listMarketItems } from "./newMarket.ts";
 import { findCallItem } from "./queuedCalls.ts";
 import { dealItems } from "./queuedDeals.ts";
 import type { QueueItem } from "./queueItem.ts";
@@ -56,7 +57,7 @@ export async function queueOf(
   const own = viewer === undefined ? undefined : { ...chain, account: getAddress(viewer) };
   const items =
     own === undefined ? [] : [...(await admissionItems(own, apiUrl)), ...(await dealItems(own, apiUrl, proposals))];
-  items.push(...(await listRoleItems(chain, proposals)));
+  items.push(...(await listRoleItems(chain, proposals)), ...(await listMarketItems(chain, proposals)));
   const dealsProposalIds = items.flatMap(({ proposalIds = [] }) => proposalIds);
   for (const deadline of deadlines) {
     const item = itemOf(checkCommand(deadline, { portal: apiUrl }));

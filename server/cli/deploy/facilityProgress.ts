@@ -1,4 +1,4 @@
-import { Transaction, ZeroAddress, dataSlice, id, keccak256, type Interface, type Log } from "ethers";
+import { Transaction, id, type Interface, type Log } from "ethers";
 
 import type { FacilityOptions } from "../../deploy/facility.ts";
 import { Failure } from "../../base/failure.ts";
@@ -92,7 +92,7 @@ function createdIn(logs: readonly Log[], creation: string): Created | undefined 
 
 /** Whether the chain shows the effect of a call of `buildFacility` or `facilityCalls`, other than the creation. */
 export async function hasEffect(governance: Governance, { to, data }: OfficeCall, fromBlock: number): Promise<boolean> {
-  const { authority, valuation, registry, markets } = governance.contracts;
+  const { authority, valuation, registry } = governance.contracts;
   const code: Interface = interfacesOf(governance.deployment.addresses)[contractBy(governance.deployment, to)!.kind!];
   const { name, args } = code.parseTransaction({ data })!;
   const subject = String(args[0]);
@@ -101,8 +101,6 @@ export async function hasEffect(governance: Governance, { to, data }: OfficeCall
       return (await valuation.curve(subject)).residualBps.length > 0;
     case "addModel":
       return (await registry.models(id(subject))).tdpW !== 0n;
-    case "createMarket": // anyone can have done that
-      return (await markets.idToMarketParams(keccak256(dataSlice(data, 4)))).loanToken !== ZeroAddress;
     case "setTargetFunctionRole": {
       const roles = await Promise.all(
         (args[1] as string[]).map((one) => authority.getTargetFunctionRole(subject, one)),

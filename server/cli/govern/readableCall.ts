@@ -1,6 +1,6 @@
 import { formatUnits, id, MaxUint256, type ParamType } from "ethers";
 
-import { MARKET_CREATION, RESTRICTIONS, delayText } from "../../deploy/governance.ts";
+import { RESTRICTIONS, delayText } from "../../deploy/governance.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import { codeText } from "../../protocol/currencies.ts";
 import { PRINCIPAL_KINDS, STEP_KINDS } from "../../protocol/deal.ts";
@@ -117,7 +117,7 @@ function textNote({ deployment }: Legend, { name, type }: ParamType, text: strin
   if (type === "address") return contractBy(deployment, text)?.name;
   if (type === "bytes4")
     return (
-      [...RESTRICTIONS, MARKET_CREATION].find(({ selector }) => selector === text)?.name ??
+      RESTRICTIONS.find(({ selector }) => selector === text)?.name ??
       officeFunctionOf("vault", text, deployment.addresses)?.fragment.name
     );
   if (type === "bytes2") return /^[A-Z]{2}$/.exec(Buffer.from(text.slice(2), "hex").toString("latin1"))?.[0];

@@ -218,7 +218,7 @@ export async function review(
     ...(await markdownWarnings(governance, acts)),
   ];
   for (const act of acts.filter(({ verb }) => verb !== "cancel"))
-    warnings.push(...(await lendingCallWarnings(governance, act)));
+    warnings.push(...lendingCallWarnings(governance, act));
   for (const act of acts.filter(({ verb }) => verb === "propose"))
     warnings.push(...(await unfrozenWarnings(governance, act)).map(({ en }) => en));
   for (const warning of warnings) {
