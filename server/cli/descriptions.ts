@@ -17,7 +17,7 @@ export const DESCRIPTIONS = {
   document: "hash a legal document, or check your copy of one",
   exit: "get your money out with the chain and the deployment file alone",
   facility:
-    "create a facility from a deal file, with its prices and markets, and add it to the deployment file. Run the same command again after an interruption, a delay, or the signature of another role",
+    "create a facility from a deal file, with its prices, and add it and its market to the deployment file. Run the same command again after an interruption, a delay, or the signature of another role",
   gateway:
     "pull or receive the metrics of several hosts from Prometheus, sign one reading per host and hour, and send it to every oracle",
   govern: "make, propose, read, execute and cancel the calls of the roles, with a key or for a multisig",
@@ -25,7 +25,7 @@ export const DESCRIPTIONS = {
   intake: "accept readings for an oracle, without its keys; several can share the oracle's database",
   invest: "invest in the tranches of facilities: buy, trade, lend and borrow",
   keeper:
-    "run everything that is due: record hours, invoice and collect rent, settle the compute market, pay investors, update values, test covenants, liquidate bad loans",
+    "run everything that is due: record hours, invoice and collect rent, settle the compute market, pay investors, update values, test covenants, pay out and sweep loans against shares",
   lessee: "sign a lease, get its invoices and pay them, also as a paying agent",
   measure: "measure how fast this machine is as an oracle; prints one JSON object per line",
   monitor: "record a fleet from its Prometheus, and make a monthly collateral report for its lender",

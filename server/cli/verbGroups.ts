@@ -5,7 +5,7 @@ export const VERB_GROUPS: Readonly<Record<string, Readonly<Record<string, string
     "Hold shares:": "subscribe refund claim transfer free-seat",
     "Trade shares:": "book buy sell order orders fill cancel",
     "Borrow against shares:": "supply-collateral borrow repay withdraw-collateral claim-income repay-from-income",
-    "Lend and liquidate:": "supply withdraw flag unflag bid",
+    "Lend:": "supply withdraw",
     "Set up an account:": "mint recover",
   },
   operator: {

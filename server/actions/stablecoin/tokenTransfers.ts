@@ -40,7 +40,7 @@ const addressIn = (args: Result, ...names: string[]) =>
 const deposits: Flow = ({ caller, target }) => [{ sender: caller, spender: target, recipient: target }];
 const pays: Flow = ({ caller, target }) => [{ sender: caller, spender: target, recipient: target, isOwed: true }];
 const paysOut: Flow = ({ caller, target, args }) => [
-  { sender: target, recipient: addressIn(args, "to", "receiver", "account") ?? caller },
+  { sender: target, recipient: addressIn(args, "to", "receiver", "account", "borrower") ?? caller },
 ];
 /** The treasury gets the claim of a facility that has another token. */
 const paysClaim: Flow = async ({ contracts, target, args }) => {
@@ -62,9 +62,9 @@ const DIRECT: Flows = {
     ],
     collect: paysOut,
   },
-  markets: { supply: deposits, "repay liquidate bid": pays, "withdraw borrow claimIncome": paysOut },
+  markets: { supply: deposits, "repay repayAndWithdraw": pays, "withdraw collect settleLoan claimIncome": paysOut },
   vault: { redeem: paysOut },
-  bonds: { "post giveCover giveCoverTo": pays, "withdraw endCover claimTo": paysOut, claim: paysClaim },
+  bonds: { post: pays, "withdraw claimTo": paysOut, claim: paysClaim },
   disputes: { dispute: pays, claim: paysClaim, claimTo: paysOut },
   power: { announce: deposits, reclaim: paysOut },
   compute: {

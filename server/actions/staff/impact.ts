@@ -1,10 +1,10 @@
 import { dataSlice } from "ethers";
 
 import type { Lender } from "../../model/financing/advance.ts";
-import { loanToValueBpsOf } from "../../model/market.ts";
 import { lacksWorkout } from "../../older/marks.ts";
 import { sum } from "../../protocol/bigints.ts";
 import { answerOr } from "../../protocol/contracts.ts";
+import { ltvBpsOf } from "../../protocol/cover.ts";
 import { lotValueOf } from "../../protocol/lotValue.ts";
 import { counted } from "../../protocol/plural.ts";
 import type { ActionContext, Call, Effect } from "../action.ts";
@@ -115,7 +115,7 @@ async function impactOn(
     if (results === undefined || results.slice(0, writes.length + 1).includes(null)) return undefined;
     const [value, ...others] = results.slice(writes.length);
     const valueAssets = wordOf(value!, 0)!;
-    const ltvBps = loanToValueBpsOf({ owedAssets, collateralAssets: valueAssets });
+    const ltvBps = owedAssets === 0n ? 0 : ltvBpsOf(owedAssets, valueAssets);
     return {
       valueAssets,
       ltvBps: ltvBps === null ? null : BigInt(ltvBps),

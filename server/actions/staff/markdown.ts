@@ -18,8 +18,8 @@ const OLDER_VAULT = {
   ja: "このデプロイのボールトに預入者がいる場合、提案を見た預入者は1時間以内に償還でき、損失は残る預入者が負担します。バージョン0.4.0以降では、ガーディアンが `rackbond govern call vault.suspend` で3日間停止できます。",
 };
 export const WITHDRAWAL = {
-  en: "Without a rating, this lessee's dark or unattested lots count as nothing in every facility, except that listed lots stay in doubt on contracts from 0.5.0 on. Where they count as nothing, loans on their tranches can be liquidated for very little. Withdraw a rating because the lessee fails, not to end the doubt about a lot whose rent is paid.",
-  ja: "格付けがなくなると、このリース先の停止中または未証明のロットは、すべての案件でゼロと評価されます（0.5.0以降のコントラクトでは、条件に記載されたロットは疑義のままです）。ゼロと評価されると、そのトランシェを担保とする借入は、ごく低い価格で清算されるおそれがあります。撤回はリース先が支払えない場合に限ってください。",
+  en: "Without a rating, this lessee's dark or unattested lots count as nothing in every facility, except that listed lots stay in doubt on contracts from 0.5.0 on. Withdraw a rating because the lessee fails, not to end the doubt about a lot whose rent is paid.",
+  ja: "格付けがなくなると、このリース先の停止中または未証明のロットは、すべての案件でゼロと評価されます（0.5.0以降のコントラクトでは、条件に記載されたロットは疑義のままです）。撤回はリース先が支払えない場合に限ってください。",
 };
 
 /** Says what the guardian can pause before a markdown. */

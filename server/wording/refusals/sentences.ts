@@ -106,6 +106,14 @@ const OWN = {
   ClassPrice_Blocklisted: (f) =>
     `These shares have no price while the token's issuer blocklists ${f.text("account")}, through which they are paid. Try again when the issuer has lifted that. You can still repay.`,
   Facility_NotAsSeen: () => "The lot or its lease has changed since you looked. Check its escrow, and bid again.",
+  ClassPrice_NoLoans: () =>
+    "Markets lend only against the most senior tranche of a facility that performs, without a breach, and has a lot. Try again when that is so. You can still repay.",
+  ClassPrice_LotsDown: () =>
+    "The facility's GPUs were available for less than 90 % of this period, so it does not show that they work. Try again with a later hour.",
+  ClassPrice_OldPeriod: (f) =>
+    `The period must last at least an hour, and start after ${f.time("aliveAt")}, from when the GPUs were last shown to work.`,
+  ClassPrice_WrongLots: () =>
+    "The list must have every pledged lot of the facility once, in ascending order, and the facility must have a lot.",
   ClassPrice_SequencerDown: () =>
     "The chain was down a short while ago, so its prices are not used yet. Try again later.",
   // The exchange
@@ -140,21 +148,10 @@ const OWN = {
   Invest_NoIncome: () => "Your collateral has no income to claim. It comes on the next payment date. Try again then.",
   Market_Unhealthy: (f) =>
     `You would owe ${f.amount("owedAssets", "up")}, and your collateral allows ${f.number("maxAssets", "down")}. Borrow less, repay, or post more collateral.`,
-  Market_Healthy: () =>
-    "This loan owes no more than its collateral allows, so it can be neither flagged nor liquidated. Choose a loan that is above its limit.",
-  Market_AlreadyFlagged: () =>
-    "This loan is flagged. Its asked price can be lowered once an hour. At the value after haircuts, the flag can be renewed after twelve hours, unless the sale started there. Bid now, or wait for the next step.",
-  Market_NotFlagged: () => "This loan has no flag to remove. No action is needed.",
   Shares_PaidSince: () =>
     "The tranche has paid its holders since you saw the price, so the shares are worth less. Look at the price again.",
-  Market_PriceAbove: () =>
-    "The collateral costs more than your limit, or without one more than its value after haircuts. Raise the limit, or wait for the next step.",
   Lease_CurtailmentNotCapped: () =>
     "This deployment runs on contracts from before version 0.3.0, which excuse all curtailed time. There is nothing to agree to. No action is needed.",
-  Market_TakesNoBids: () =>
-    "This market runs on contracts from before version 0.3.0, which have no steps and no limit for a bid. Its keeper flags and liquidates loans. Leave this loan to the keeper.",
-  Market_NoBorrower: () =>
-    "Your wallet's node does not have the event that names this borrower. Try again in a moment.",
   Market_MayNotHold: (f) =>
     `${f.text("account")} cannot own these shares. It needs a valid credential, and a seat if the tranche limits its holders. Check its credential first.`,
   Market_NotEnoughLiquidity: (f) =>
@@ -166,9 +163,22 @@ const OWN = {
   Market_NotOneAmount: () =>
     "There is nothing to move: the amount, your debt or your loan in this market is zero. Check the amount and your position.",
   Market_TooMuchCollateral: () => "The market cannot hold this much collateral. Post less.",
-  Market_BorrowingPaused: () => "New loans are stopped in this market. You can still repay and withdraw.",
   Market_NoIncome: () => "The collateral of this market pays no income. Check that you chose the right market.",
-  Market_IncomeNotLoanToken: () => "The income is in another token than the debt. Pay it out instead.",
+  Market_BorrowingPaused: () =>
+    "New loans are stopped in this market, and held money is not paid out. You can still repay and withdraw.",
+  Market_IncomeNotLoanToken: () =>
+    "The shares pay their income in another token than the market lends, so it cannot repay a loan. Choose a market in the token of the income, or claim the income instead.",
+  Market_Unknown: () =>
+    "This market does not exist on the chain. The risk manager creates a facility's market once the facility performs. Try again then.",
+  Market_InDebt: () =>
+    "While a loan has debt, its shares' income repays it, and the shares leave only with their part of it. Repay with the payments (invest repay-from-income), or repay the whole loan first.",
+  Market_NothingHeld: () =>
+    "No money is held for this loan. It was paid out, or has repaid the debt. No action is needed.",
+  Market_NotShownAlive: (f) =>
+    `The money is held until final meters show that the GPUs worked after the loan of ${f.time("borrowedAt")}. That takes at least 26 hours. Try again later.`,
+  Market_WindingUp: () =>
+    "This market is in its wind-up, because its facility is ending. It takes no deposits, and neither makes nor pays out loans. You can still repay, and depositors collect their part of its cash (invest withdraw).",
+  Market_NotWindingUp: () => "This market is not in a wind-up, so there is nothing to collect. Withdraw instead.",
   Market_NotAuthorized: (f) => `You may not act for ${f.text("onBehalf")} in this market. Use that account.`,
 } satisfies Sentences;
 

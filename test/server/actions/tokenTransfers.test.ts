@@ -26,16 +26,17 @@ const DIRECT: Table = {
   },
   markets: {
     supply: takes("markets"),
-    "repay liquidate bid": isOwed("markets"),
-    "withdraw borrow claimIncome": "[markets - receiver]",
+    "repay repayAndWithdraw": isOwed("markets"),
+    "withdraw collect claimIncome": "[markets - receiver]",
+    settleLoan: "[markets - borrower]",
   },
   vault: {
     redeem: "[vault - receiver]",
   },
   bonds: {
-    "post giveCover giveCoverTo": isOwed("bonds"),
+    post: isOwed("bonds"),
     claim: "[bonds - treasury]",
-    "withdraw endCover claimTo": "[bonds - to]",
+    "withdraw claimTo": "[bonds - to]",
   },
   disputes: { dispute: isOwed("disputes"), claim: "[disputes - treasury]", claimTo: "[disputes - to]" },
   power: { announce: takes("power"), reclaim: "[power - to]" },

@@ -45,25 +45,13 @@ export const HARDWARE = {
   Registry_UseRenewSeen:
     "Lot {lotId} has changed since its registration. Use `renewSeen`, which names the state that you examined.",
   Bonds_AlreadySlashed: "The bond has been slashed for this fault already. No action is needed.",
-  Bonds_CoverExpired: "The insurance would have expired at {expiresAt}. Give an expiry in the future.",
-  Bonds_CoverStands: "The insurance answers for losses until {untilAt}. Take the money back after that time.",
-  Bonds_InHearing: "Insurers can contest the loss until {untilAt}. Settle it after that time.",
-  Bonds_LossDismissed:
-    "The loss was dismissed, so the insurance does not pay. If you have new evidence, ask for it to be reinstated with `judgeLoss`.",
-  Bonds_LossOpen: "The lender {creditor} does not know its final loss yet. Try again when it is repaid or wound up.",
-  Bonds_NoAddress: "The insured lender or the treasury is the zero address. Give its real address.",
-  Bonds_NoAmount:
-    "The amount is zero, or nothing is left of this insurance. Give an amount above zero, or check the cover's index.",
+  Bonds_NoAddress: "The treasury is the zero address. Give its real address.",
+  Bonds_NoAmount: "The amount is zero. Give an amount above zero.",
   Bonds_NoAnswer: "The lender's contract ran out of gas while it answered. Send the call with a higher gas limit.",
   Bonds_NoDuplicate: "No duplicate GPU is proven against lot {lotId}. Submit the proof first, with `rackbond prove`.",
-  Bonds_NoLoss:
-    "This loss is unknown, paid already, or has no insurance money set aside. Check its id, and call `meetLoss` before judging or settling it.",
-  Bonds_NotInsurer: "{caller} did not give this insurance. Use the insurer's account.",
   Bonds_NotUnbonding:
     "{owner} has given no notice on this bond. Give notice first; for a lot, use `rackbond operator unbond`.",
   Bonds_NothingToClaim: "No bounty or compensation is waiting for {account}. Use the account that it was awarded to.",
-  Bonds_OtherAsset:
-    "The lender {creditor} counts in another token than the bonds, so their insurance cannot pay it. Insure that lender outside the platform.",
   Bonds_OverStake: "{owner} has less than this in the bond. Choose a lower amount, or use the account that posted it.",
   Bonds_StillUnbonding: "The notice period runs until {unbondsAt}. Withdraw after that time.",
   Bonds_UnknownBond: "The id is not that of a lot's or an oracle's bond. Check it against /v1/bonds.",

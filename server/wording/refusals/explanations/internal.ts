@@ -11,6 +11,11 @@ export const INTERNAL = {
   "A library declares it for a case that the contracts do not reach": `
     AccessManagedRequiredDelay CheckpointUnorderedInsertion CloneArgumentsTooLong InvalidAccountNonce
     InvalidShortString NotInitializing StringTooLong`,
+  "Only an older deployment has it, in a call that no command makes": `
+    Bonds_CoverExpired Bonds_CoverStands Bonds_InHearing Bonds_LossDismissed Bonds_LossOpen Bonds_NoLoss
+    Bonds_NotInsurer Bonds_OtherAsset Leverage_BorrowedTooMuch Leverage_PostedTooFew Leverage_ProceedsTooSmall
+    Leverage_SoldTooMany Leverage_WrongOrder Market_AlreadyFlagged Market_Healthy Market_LendsShares Market_NotFlagged
+    Market_PriceAbove Market_SignatureExpired Market_WrongNonce Market_WrongSigner`,
   "It checks what one part of the program passes to another": `
     Abi_NoInput Abi_NotAStruct Abi_NotOneFunction Abi_TwoStructsOneName Aggregate_LotTwice Files_NoLine
     Files_UnknownKind Key_Closed Key_WrongSender Lot_Empty Migration_Misnumbered Number_Negative Outbox_WrongState
