@@ -25,8 +25,6 @@ export const SUBJECT_OF: Readonly<Record<Deadline["kind"], Subject>> = {
   EvidenceExpiring: "EvidenceExpiring",
   Dispute: "Dispute",
   BondUnlocked: "BondUnlocked",
-  CoverExpiring: "CoverExpiring",
-  LossHearing: "LossHearing",
   RaiseEnding: "RaiseEnding",
   FundingEnding: "RaiseEnding",
   PaymentDate: "PaymentWaiting",

@@ -50,8 +50,6 @@ export const WHO_ACTS: Readonly<Record<Deadline["kind"], string>> = {
   EvidenceExpiring: "auditor; the guardian is told if a price depends on it",
   Dispute: "operator, then arbiter; anyone once it has expired",
   BondUnlocked: "operator",
-  CoverExpiring: "insurer",
-  LossHearing: "risk manager",
   RaiseEnding: "sponsor; anyone two hours after a successful raise's deadline",
   FundingEnding: "sponsor",
   PaymentDate: "keeper, or anyone",

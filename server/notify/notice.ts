@@ -34,8 +34,6 @@ export const SUBJECTS = [
   "OracleSetExpiring",
   "ProposalReady",
   "BondUnlocked",
-  "CoverExpiring",
-  "LossHearing",
   "RaiseEnding",
   "CurePeriod",
   "Maturity",

@@ -22,8 +22,9 @@ import { webhookRecipient } from "./webhook.ts";
 const Text = Type.String({ minLength: 1, maxLength: 2048 });
 const listOf = (maxItems: number) => Type.Optional(Type.Array(Text, { maxItems }));
 
-/** The subjects of the vault. A file may name them, and nothing is sent for them. */
-const RETIRED_SUBJECTS = ["redemptionready", "vaultsuspended"];
+/** Subjects and roles of earlier versions. A file may name them, and nothing is sent for them. */
+const RETIRED_SUBJECTS = ["redemptionready", "vaultsuspended", "coverexpiring", "losshearing", "loanliquidated"];
+const RETIRED_ROLES = ["insurer"];
 const Subjects = listOf(SUBJECTS.length + RETIRED_SUBJECTS.length);
 
 /** The settings file. Its paths are relative to its folder. docs/guide/running/notices.md describes it. */
@@ -32,7 +33,7 @@ const NotifyFile = Type.Object(
     api: Type.Optional(Text),
     account: Type.Optional(Text),
     facilities: listOf(100),
-    roles: listOf(ROLE_FILTERS.length),
+    roles: listOf(ROLE_FILTERS.length + RETIRED_ROLES.length),
     rpc: Type.Optional(Text),
     sessionFile: Type.Optional(Text),
     agents: listOf(10_000),
@@ -227,7 +228,7 @@ export function readNotifySettings(
       api,
       account: account === undefined ? undefined : addressOf(account),
       facilities: facilities.map(addressOf),
-      roles: roles.map(roleOf),
+      roles: roles.filter((text) => !RETIRED_ROLES.includes(text.toLowerCase())).map(roleOf),
       rpc: given.rpc,
       sessionFile: given.sessionFile && resolve(dirname(file), given.sessionFile),
       agents: agents.map((url) => outboundUrl(url, `${file}: an agent's address`, true)),

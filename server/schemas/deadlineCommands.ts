@@ -36,8 +36,6 @@ const FORMS: Readonly<Record<Exclude<Deadline["kind"], "InvoiceDue">, readonly s
     "staff rule --dispute <target> --winner WINNER",
   ],
   BondUnlocked: ["operator unbond --lot <lot>"],
-  CoverExpiring: [],
-  LossHearing: ["govern call|propose bonds.judgeLoss <target> true HASH"],
   RaiseEnding: [
     "sponsor start-funding --facility <facility>",
     "invest subscribe --facility <facility> --class CLASS --amount AMOUNT",

@@ -31,8 +31,6 @@ export const DEADLINE_KINDS = [
   "EvidenceExpiring",
   "Dispute",
   "BondUnlocked",
-  "CoverExpiring",
-  "LossHearing",
   "RaiseEnding",
   "FundingEnding",
   "PaymentDate",
@@ -61,7 +59,7 @@ export const DEADLINE_KINDS = [
   "CallToCancel",
 ] as const;
 
-export const DEADLINE_ROLES = [...OWN_ROLES, "investor", "provider", "insurer", "anyone", ...AUTHORITY_ROLES] as const;
+export const DEADLINE_ROLES = [...OWN_ROLES, "investor", "provider", "anyone", ...AUTHORITY_ROLES] as const;
 
 /** The roles that a list can be asked for. `staff` means all offices except the auditor. */
 export const ROLE_FILTERS = ["staff", ...DEADLINE_ROLES] as const;

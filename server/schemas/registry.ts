@@ -225,15 +225,25 @@ export const BondSchema = Type.Object(
     unbondingAssets: Amount,
     requiredAssets: Amount,
     isMet: Type.Boolean(),
-    coverAssets: Type.String({ ...Amount, description: "sum of the covers that have not expired, whomever they pay" }),
     slashedAssets: Amount,
-    unmetAssets: Type.String({ ...Amount, description: "losses that neither the bond nor the covers have paid yet" }),
-    covers: Type.Array(
-      Type.Object({ coverIndex: U64, assets: Amount, expiresAt: UnixTime, creditor: orNull(Address) }, strict),
-      {
+    coverAssets: Type.Optional(
+      Type.String({
+        ...Amount,
         description:
-          "the 100 largest of these covers. Each pays only its creditor; with the zero address, only a party that a ruling finds injured. On contracts of version 0.1.0 the creditor is null, and the lien's holder is paid",
-      },
+          "sum of the covers that have not expired, whomever they pay. Only a lot of a deployment of 0.10.0 or earlier that had a cover or an unmet loss has this and the next two fields",
+      }),
+    ),
+    unmetAssets: Type.Optional(
+      Type.String({ ...Amount, description: "losses that neither the bond nor the covers have paid yet" }),
+    ),
+    covers: Type.Optional(
+      Type.Array(
+        Type.Object({ coverIndex: U64, assets: Amount, expiresAt: UnixTime, creditor: orNull(Address) }, strict),
+        {
+          description:
+            "the 100 largest of these covers. Each pays only its creditor; with the zero address, only a party that a ruling finds injured. On contracts of version 0.1.0 the creditor is null, and the lien's holder is paid",
+        },
+      ),
     ),
   },
   strict,

@@ -10,7 +10,6 @@ export const ROLE_WORDS: Record<Deadline["role"], { readonly en: string; readonl
   lessee: { en: "Lessee", ja: "リース先" },
   investor: { en: "Investor", ja: "投資家" },
   provider: { en: "Credential provider", ja: "保有資格の発行者" },
-  insurer: { en: "Insurer", ja: "保険者" },
   anyone: { en: "Keeper, or anyone", ja: "キーパー（誰でも可）" },
   admin: { en: "Administrator", ja: "管理者" },
   auditor: { en: "Auditor", ja: "監査人" },

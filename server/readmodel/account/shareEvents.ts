@@ -5,7 +5,7 @@ import { CREATED, facilityCreated, type Created } from "../facility/deals.ts";
 import { readLedgerEvents } from "./ledgerEvents.ts";
 
 // Events that concern an account's shares of one class: those of the class, its facility, the exchange, the markets and
-// the leverage helper.
+// an older deployment's leverage helper.
 
 interface Place {
   readonly block: bigint;
@@ -60,7 +60,7 @@ export async function heldClasses({ db, head }: View, account: string): Promise<
 /** All events that concern an account's shares of a class, in the order of the chain. */
 export async function shareEvents(
   { db, head }: View,
-  { account, leverage }: { readonly account: string; readonly leverage: string },
+  { account, leverage }: { readonly account: string; readonly leverage: string | undefined },
   { token, deal }: HeldClass,
 ): Promise<ShareEvent[]> {
   const created = eventSql("markets", "CreateMarket", "e");
@@ -104,7 +104,9 @@ export async function shareEvents(
          union ${found(`e.address = $2 and ${recovered.is} and $1 in (${recovered.text("lost")}, ${recovered.text("to")})`)}
          union ${found(`${loanRecovered.is} and ${loanRecovered.text("id")} in (select id from market)
            and $1 in (${loanRecovered.text("lost")}, ${loanRecovered.text("successor")})`)}
-         union ${found(`${taken.is} and ${taken.text("id")} in (select id from market) and ${taken.text("onBehalf")} = $1`)}
+         -- Anybody can sweep a position that has no income.
+         union ${found(`${taken.is} and ${taken.text("id")} in (select id from market) and ${taken.text("onBehalf")} = $1
+           and ${taken.text("assets")} <> '0'`)}
          union ${found(`e.address = $5 and ${closed.is}`)}
          union ${found(`${isTradeOfToken} and ${traded.text("seller")} = $1`)}
          union ${found(`${isTradeOfToken} and ${traded.text("buyer")} = $1`)}
@@ -117,6 +119,6 @@ export async function shareEvents(
      from places p join events e on e.block = p.block and e.log_index = p.log_index
        join blocks b on b.number = e.block
      where e.block <= $3 order by e.block, e.log_index`,
-    [account, token, head.number, leverage, deal.address],
+    [account, token, head.number, leverage ?? null, deal.address],
   );
 }

@@ -121,8 +121,6 @@ export async function factsOf(view: View, readers: Readers, pendingCalls: readon
       ["UnbondingStarted", "UnbondingCancelled", "Withdrawn"],
       ["bondId", "owner"],
     ),
-    covers: await newestOf(view, "bonds", ["CoverGiven", "CoverEnded"], ["lotId", "coverIndex"]),
-    losses: await newestOf(view, "bonds", ["LossPending", "LossJudged", "LossSettled"], ["lossId"]),
 
     /** The office that may call a function, its holders, and the longest delay among them. */
     officeOf: (target: string, selector: string) => {

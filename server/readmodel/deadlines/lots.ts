@@ -1,13 +1,9 @@
 import { HOUR_SEC } from "../../protocol/seconds.ts";
-import { isOlderSystem } from "../../protocol/released.ts";
 import { blank, days, PORTAL, renewalStages, utc, type Duty } from "./duty.ts";
 import { concerning, dealsWith, type Facts } from "./facts.ts";
 import { callOf, officeDuty } from "./offices.ts";
 
-// The deadlines of lots: evidence, disputes, bonds and covers.
-
-/** `HEARING_SEC` of Bonds.sol. */
-const HEARING_SEC = days(30);
+// The deadlines of lots: evidence, disputes and bonds.
 
 const UNATTESTED = {
   en: "Without it the lot's readings do not count, and its rent is in doubt.",
@@ -18,8 +14,8 @@ const MARKED_DOWN = {
   ja: "失効すると検証レベルが下がり、担保評価額が減ります。",
 };
 const SUSPENDED = {
-  en: "If it lapses, the lot has less than the agreed evidence. A tranche that needs its value then has no price, so nobody can borrow on it or be liquidated. The LTV covenant counts the lot with a larger haircut.",
-  ja: "失効すると、ロットの証拠は合意された検証レベルを下回ります。その評価額に依存するトランシェには価格がなくなり、借入も清算もできません。LTV条項では、ロットの評価額が引き下げられます。",
+  en: "If it lapses, the lot has less than the agreed evidence. A tranche that needs its value then has no price, so nobody can borrow on it. The LTV covenant counts the lot with a larger haircut.",
+  ja: "失効すると、ロットの証拠は合意された検証レベルを下回ります。その評価額に依存するトランシェには価格がなくなり、借入ができません。LTV条項では、ロットの評価額が引き下げられます。",
 };
 
 /** Each level of evidence until its expiry, or until the end of its grace if a swap or a move has voided it. */
@@ -177,70 +173,5 @@ export function unbondingDuties(facts: Facts): Duty[] {
         page: "operator",
       },
     ];
-  });
-}
-
-export function coverDuties(facts: Facts): Duty[] {
-  return facts.covers.flatMap(({ name, args }): Duty[] => {
-    if (name !== "CoverGiven" || Number(args.expiresAt) <= facts.nowAt) return [];
-    const [{ lotId, coverIndex, insurer }, dueAt] = [args, Number(args.expiresAt)];
-    return [
-      {
-        deadlineId: `cover/${lotId}/${coverIndex}`,
-        kind: "CoverExpiring",
-        isChoice: true,
-        role: "insurer",
-        accounts: [insurer],
-        ...concerning(dealsWith(facts, [args])),
-        lotId,
-        dueAt,
-        stages: { notice: dueAt - days(30) },
-        what: isOlderSystem(facts.addresses)
-          ? {
-              en: `Prepare for the end of the cover of lot ${lotId}.`,
-              ja: `ロット${lotId}の補償の終了に備えてください。`,
-            }
-          : {
-              en: `Decide whether to give lot ${lotId} a new cover.`,
-              ja: `ロット${lotId}に新しい補償を付けるか判断してください。`,
-            },
-        otherwise: {
-          en: `The present one does not pay for duplicates that are proven after ${utc(dueAt)}.`,
-          ja: `現在の補償は、${utc(dueAt)}より後に証明された重複には支払われません。`,
-        },
-        command: null,
-        page: "deadlines",
-      },
-    ];
-  });
-}
-
-/** Losses for which covers have set money aside, while the money cannot be paid out yet. */
-export function hearingDuties(facts: Facts): Duty[] {
-  return facts.losses.flatMap(({ name, at, args: { lossId, lotId } }) => {
-    const dueAt = at + HEARING_SEC;
-    if (name !== "LossPending" || dueAt <= facts.nowAt) return [];
-    const call = callOf(facts, "judgeLoss", lossId);
-    const verb = facts.officeOf(call.target, call.selector).delaySec > 0 ? "propose" : "call";
-    const insurers = facts.covers.flatMap(({ args }) => (args.lotId === lotId ? [args.insurer] : []));
-    return officeDuty(facts, call, {
-      deadlineId: `hearing/${lossId}`,
-      kind: "LossHearing",
-      isChoice: true,
-      ...concerning(dealsWith(facts, [{ lotId }]), ...insurers),
-      lotId,
-      target: lossId,
-      dueAt,
-      stages: (actByAt) => ({ notice: at, warning: actByAt - days(7) }),
-      what: {
-        en: `Decide whether to dismiss the claim on the covers of lot ${lotId}.`,
-        ja: `ロット${lotId}の補償への請求を棄却するか判断してください。`,
-      },
-      otherwise: {
-        en: `From ${utc(dueAt)} the covers pay the lenders' final loss.`,
-        ja: `${utc(dueAt)}以降、貸し手の確定した損失が補償から支払われます。`,
-      },
-      command: ["govern", verb, "bonds.judgeLoss", lossId, "true", blank("HASH")],
-    });
   });
 }

@@ -22,7 +22,6 @@ const FUNCTIONS = {
   attest: ["registry", INTERFACES.registry.getFunction("attest")],
   pauseBorrowing: ["markets", INTERFACES.markets.getFunction("pauseBorrowing")],
   rule: ["disputes", INTERFACES.disputes.getFunction("rule")],
-  judgeLoss: ["bonds", INTERFACES.bonds.getFunction("judgeLoss")],
 } as const;
 
 export function callOf({ addresses }: Facts, name: keyof typeof FUNCTIONS, firstArgument?: string): OfficeCall {

@@ -14,7 +14,7 @@ import { factsOf, type Facts, type Readers } from "./facts.ts";
 import { curveDuties, fixingDuties, oracleBondDuties, oracleDuties, ratingDuties } from "./inputs.ts";
 import { endDuties, handOverDuties, invoiceDuties } from "./leases.ts";
 import { pauseDuties } from "./lending.ts";
-import { coverDuties, disputeDuties, evidenceDuties, hearingDuties, unbondingDuties } from "./lots.ts";
+import { disputeDuties, evidenceDuties, unbondingDuties } from "./lots.ts";
 import { proposalDuties } from "./offices.ts";
 import { haltDuties, searchDuties, silenceDuties, stalledRentDuties } from "./reports.ts";
 import { listCallDuties } from "./scheduledCalls.ts";
@@ -33,8 +33,6 @@ const RULES = [
   evidenceDuties,
   disputeDuties,
   unbondingDuties,
-  coverDuties,
-  hearingDuties,
   facilityDuties,
   listAgentDuties,
   listCallDuties,

@@ -141,7 +141,8 @@ export async function reportFactsOf(
   const reporting = { contracts: contractsAfter(head), facility: end.facility, meters, nowAt: stored.asOfAt };
   const lotIds = isReported ? end.facility.lotIds : [];
   const coverages = await Promise.all(lotIds.map((lotId) => coverageOf(reporting, BigInt(lotId))));
-  const bonded = (field: "assets" | "requiredAssets" | "coverAssets") => sum(bonds.map((bond) => BigInt(bond[field])));
+  const bonded = (field: "assets" | "requiredAssets" | "coverAssets") =>
+    sum(bonds.map((bond) => BigInt(bond[field] ?? 0)));
   return {
     ...stored,
     report: await reportOf(month, pastPrices),

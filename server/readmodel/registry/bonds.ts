@@ -19,7 +19,7 @@ interface Pool {
   slashedAssets: bigint;
 }
 
-/** Anybody can give covers, so a bond lists only its largest. */
+/** Only contracts of 0.10.0 and earlier have covers. Anybody can give one there, so a bond lists only its largest. */
 const LISTED_COVER_COUNT = 100;
 
 interface Cover {
@@ -185,7 +185,6 @@ async function lotIdsOf(view: View, facility: string): Promise<Set<string>> {
 }
 
 function lotBonds(books: Books, { lotId, operators, costAssets, isRetired }: LotOwner, nowAt: bigint): Bond[] {
-  const covers = [...(books.covers.get(lotId)?.values() ?? [])].filter(({ expiresAt }) => expiresAt > nowAt);
   return operators.flatMap((operator, tenureIndex) => {
     const bondId = lotBondId(lotId, tenureIndex);
     const isNewest = tenureIndex === operators.length - 1;
@@ -199,18 +198,23 @@ function lotBonds(books: Books, { lotId, operators, costAssets, isRetired }: Lot
       operator,
       signer: null,
       ...shownPool(poolOf(books, bondId), requiredAssets),
-      coverAssets: String(isNewest ? covers.reduce((sum, { assets }) => sum + assets, 0n) : 0n),
-      covers: isNewest ? largestCovers(covers) : [],
-      unmetAssets: String(isNewest ? (books.unmetAssets.get(lotId) ?? 0n) : 0n),
+      ...(isNewest && showCovers(books, lotId, nowAt)),
     };
   });
 }
 
-function largestCovers(covers: readonly Cover[]): Bond["covers"] {
-  return covers
-    .toSorted((a, b) => Number(b.assets - a.assets))
-    .slice(0, LISTED_COVER_COUNT)
-    .map((cover) => ({ ...cover, assets: String(cover.assets), expiresAt: String(cover.expiresAt) }));
+/** Nothing for a lot that never had a cover or an unmet loss. */
+function showCovers(books: Books, lotId: string, nowAt: bigint): Pick<Bond, "coverAssets" | "covers" | "unmetAssets"> {
+  if (!books.covers.has(lotId) && !books.unmetAssets.has(lotId)) return {};
+  const covers = [...(books.covers.get(lotId)?.values() ?? [])].filter(({ expiresAt }) => expiresAt > nowAt);
+  return {
+    coverAssets: String(covers.reduce((sum, { assets }) => sum + assets, 0n)),
+    covers: covers
+      .toSorted((a, b) => Number(b.assets - a.assets))
+      .slice(0, LISTED_COVER_COUNT)
+      .map((cover) => ({ ...cover, assets: String(cover.assets), expiresAt: String(cover.expiresAt) })),
+    unmetAssets: String(books.unmetAssets.get(lotId) ?? 0n),
+  };
 }
 
 function oracleBond(books: Books, bondId: Hex, signer: string | undefined): Bond {
@@ -221,9 +225,6 @@ function oracleBond(books: Books, bondId: Hex, signer: string | undefined): Bond
     operator: null,
     signer: signer ?? `0x${bondId.slice(26)}`,
     ...shownPool(poolOf(books, bondId), signer === undefined ? 0n : books.oracleBondAssets),
-    coverAssets: "0",
-    covers: [],
-    unmetAssets: "0",
   };
 }
 

@@ -341,7 +341,8 @@ function supportTable({ facility, leases, bonds, sponsorShares, amount, tranche 
     "Lessees’ deposits": [held("depositAssets"), pale(`   Prepaid rent: ${held("prepaidAssets")}`)],
     "Operators’ bonds": [
       bonded(bonds.assets),
-      pale(`   Required: ${bonded(bonds.requiredAssets)}   Insurers’ covers: ${bonded(bonds.coverAssets)}`),
+      pale(`   Required: ${bonded(bonds.requiredAssets)}`),
+      ...(bonds.coverAssets > 0n ? [pale(`   Insurers’ covers: ${bonded(bonds.coverAssets)}`)] : []),
     ],
     "Sponsor’s stake": [
       stakes.join(", ") || "None",
