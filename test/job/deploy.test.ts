@@ -20,8 +20,8 @@ import { databaseOf } from "../worlds/database.ts";
 
 const SEED = "7";
 const KILL_COUNT = 10;
-const STEP_COUNT = 57;
-const LLTV_STEP = 54;
+const STEP_COUNT = 55;
+const LLTV_STEP = 53;
 const WAIT_MS = 240_000;
 
 describe("a deployment to a network", function () {

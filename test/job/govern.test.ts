@@ -293,7 +293,6 @@ describe("governing by command", function () {
       const { classTokens } = deployment().facilities[0]!;
       expect((await registry.models(id("NVIDIA GB200"))).tdpW).to.equal(1200n);
       await govern(OFFICER, `call facility1.class1.setFrozenTokens ${AUDITOR} 1`);
-      await govern(OFFICER, "call markets.pauseBorrowing facility1.market0");
       await passDays(5);
       expect(await authority.getTargetAdminDelay(classTokens[0]!)).to.equal(BigInt(ROLES.ADMIN.delaySec));
     });

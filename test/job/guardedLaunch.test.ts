@@ -20,7 +20,7 @@ describe("the guarded launch of the guide to a first deal", () => {
   });
   after(() => stage.stop());
 
-  it("shuts out retail investors and the markets, and leaves the deployer no office", async () => {
+  it("shuts out retail investors, lets only the markets hold shares, and leaves the deployer no office", async () => {
     const { folder, chain, provider } = stage;
     await stage.fund(DEPLOYER.address, 1n);
     const seats = { ...Object.fromEntries(OFFICES.map((office) => [office, STAFF])), AUDITOR };
@@ -39,14 +39,14 @@ describe("the guarded launch of the guide to a first deal", () => {
     };
     const { code, out, said } = await runShell(folder, variables, launch.code);
     expect(code, said).to.equal(0);
-    expect(out).to.contain("giveCover: closed");
+    expect(out).to.contain("marketCreation: restricted");
 
     const { addresses } = readDeployment(join(folder, "deployment.json"));
     const { gate, authority } = contractsAt(addresses, provider);
     expect(INVESTOR_CATEGORIES[Number(await gate.minCategory())]).to.equal("Professional");
     expect(await gate.isProvider(STAFF)).to.equal(true);
     for (const [name, address] of Object.entries(addresses))
-      expect(await gate.canReceive(address), name).to.equal(false);
+      expect(await gate.canReceive(address), name).to.equal(name === "markets");
     for (const role of [...OFFICES, "ENFORCER"] as const)
       expect((await authority.hasRole(ROLES[role].roleId, DEPLOYER)).isMember, role).to.equal(false);
     expect([...(await authority.hasRole(ROLES.ENFORCER.roleId, STAFF))]).to.deep.equal([true, 7n * 86_400n]);

@@ -9,7 +9,7 @@ import { OFFICES, ROLES } from "../../server/deploy/governance.ts";
 import { leaseTermsOf } from "../../server/model/deal/leases.ts";
 import { dealTemplate } from "../../server/model/deal/template.ts";
 import { amountOf, parseDeal } from "../../server/model/dealFile.ts";
-import { calendarOf, later } from "../../server/model/dealTerms.ts";
+import { calendarOf, facilityTermsOf, later } from "../../server/model/dealTerms.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
 import { contractTerms, countryBytes, signTerms } from "../../server/protocol/leaseTerms.ts";
 import { domainOf } from "../../server/protocol/typed.ts";
@@ -77,6 +77,27 @@ export async function startGuardedStage() {
     writeFileSync(join(folder, "seats.json"), JSON.stringify(seats));
     await run(DEPLOYER, "deploy handover --seats seats.json");
   };
+  /** Funds and draws the first facility. The lender takes what the insider leaves of tranche A. */
+  const perform = async (insider = lender, insiderBps = 0n) => {
+    const { address } = deployment().facilities[0]!;
+    const [senior, junior] = facilityTermsOf(DEAL, Array<string>(DEAL.fees.length).fill(operator.address)).classes;
+    const insiderAssets = (senior!.targetAssets * insiderBps) / 10_000n;
+    for (const [holder, classIndex, assets] of [
+      [insider, 0, insiderAssets],
+      [lender, 0, senior!.targetAssets - insiderAssets],
+      [equity, 1, junior!.targetAssets],
+    ] as const) {
+      if (assets === 0n) continue;
+      await give(holder, address);
+      await send(as(holder).facility(address).subscribe(classIndex, assets));
+    }
+    await send(as(operator).registry.offerLien(1, address));
+    await advanceTo(provider, calendarOf(DEAL).fundedAt);
+    const facility = as(operator).facility(address);
+    await send(facility.startFunding());
+    await send(facility.draw(1, amountOf(DEAL, lot.cost)));
+    await send(facility.startPerforming());
+  };
   /** Returns a function that takes the chain and the deployment file back to now. */
   const mark = async () => {
     const [snapshot, file] = [(await provider.send("evm_snapshot", [])) as unknown, JSON.stringify(deployment())];
@@ -110,6 +131,6 @@ export async function startGuardedStage() {
   const signature = await signTerms(lessee, domainOf(await own.leases.eip712Domain()), lease);
   await send(own.leases.open(contractTerms(lease), signature));
 
-  const verbs = { variablesOf, outcome, run, refusal, wait, govern, creation, handOver, mark };
+  const verbs = { variablesOf, outcome, run, refusal, wait, govern, creation, handOver, perform, mark };
   return { stage, begun, deployment, as, give, ...verbs };
 }

@@ -48,7 +48,6 @@ describe("gas of a deployment", () => {
       nowAt: (await ethers.provider.getBlock("latest"))!.timestamp,
       newModels: models,
       modelsWithoutFeed: models,
-      classIndexes: [0],
       created: () => Promise.resolve(createdIn(receipts.get("facility")!)),
     });
     await placeAdapter(builder, addresses.lotFeed!, { lotId: "1", figure: "efficiency", minHourCount: 24 });

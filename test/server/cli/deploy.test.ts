@@ -102,7 +102,7 @@ describe("rackbond deploy", function () {
     );
     expect(said).to.contain("which is not included").and.contain("admits retail investors");
     expect(result["minCategory"]).to.equal("Retail");
-    expect(said).to.contain("lending, spot sales, auctions and power stay open");
+    expect(said).to.contain("spot sales, auctions and power stay open");
     expect(existsSync(file("rackbond-deployment.json"))).to.equal(false);
   });
 
@@ -177,7 +177,7 @@ describe("rackbond deploy", function () {
     renameSync(file("kept.json"), file("rackbond-deployment.json"));
   });
 
-  it("adds a facility from a deal file, with its prices and markets", async () => {
+  it("adds a facility from a deal file, with its prices, and leaves its market to the risk manager", async () => {
     await openDealLot(stage.folder, stage.provider, "2026-03-01");
     const args = (startOn: string) => ["deploy", ...facilityArgs(stage.folder, startOn)];
     expect(await refusalOf(args("2025-12-01"), "facility.json")).to.contain("begins on 2025-12-01, which has passed");
@@ -190,8 +190,7 @@ describe("rackbond deploy", function () {
     const [{ address, classTokens, prices, markets } = expect.fail("no facility")] = facilities;
     expect(await contracts.facility(address).sponsor()).to.equal(AUDITOR);
     expect([classTokens.length, prices.length, markets.length]).to.deep.equal([2, 2, 1]);
-    const [opened] = await contracts.markets.queryFilter(contracts.markets.filters.CreateMarket());
-    expect(opened?.args.id).to.equal(markets[0]!.id);
+    expect((await contracts.markets.market(markets[0]!.id)).lastUpdateAt).to.equal(0n);
     expect((await contracts.registry.models(id("NVIDIA GB200"))).tdpW).to.equal(1200n);
     expect(await contracts.facility(address).isListed(1)).to.equal(true);
     expect(await refusalOf(args("2026-03-01"), "facility.json")).to.contain("is complete");

@@ -15,7 +15,7 @@ import {
 } from "../../../server/cli/govern/authority.ts";
 import {
   demandSafeLending,
-  isGuarded,
+  isCreationRestricted,
   lendingCallWarnings,
   reviewLending,
   unsafeLendingWords,
@@ -29,9 +29,9 @@ import { demandReplaceable, readSafeFile } from "../../../server/cli/govern/safe
 import { actsOf, authorityCallOf, cancelling, proposing, together } from "../../../server/cli/govern/transactions.ts";
 import { assign } from "../../../server/cli/govern/turns.ts";
 import { typedCall } from "../../../server/cli/govern/typedCall.ts";
-import { MARKET_CREATION, ROLES } from "../../../server/deploy/governance.ts";
-import { GUARDED_LLTV_WAD, LLTV_WAD } from "../../../server/deploy/parameters.ts";
+import { ROLES } from "../../../server/deploy/governance.ts";
 import { INTERFACES, releasedInterfaces } from "../../../server/protocol/contracts.ts";
+import { marketId } from "../../../server/protocol/marketId.ts";
 import { OWNERLESS_CREATIONS } from "../../../server/older/creations.ts";
 import {
   DAY,
@@ -64,7 +64,6 @@ const USUAL = {
   "authority.getRoleAdmin": ADMIN,
   "authority.getTargetAdminDelay": 0n,
   "authority.getAccess": { since: 1n, currentDelay: 0n },
-  "markets.isLltvEnabled": false,
 };
 const FEE = typed("exchange.setFee 5");
 
@@ -279,32 +278,18 @@ describe("the limits of rackbond govern", () => {
     })("grants a role with its delay", {}, `${RISK}, next, ${ROLES.RISK.delaySec}`);
   });
 
-  describe("for guarded lending", () => {
-    const enabled = (...lltvs: bigint[]) => ({ "markets.isLltvEnabled": (lltv: bigint) => lltvs.includes(lltv) });
-    const open = { "authority.getTargetFunctionRole": ADMIN };
-    const older = { deployment: OLDER_DEPLOYMENT, "markets.code": "0x00" };
-    const checkGuarded = casesOf(USUAL, (chain) => isGuarded(governanceOf(chain)));
-    checkGuarded("knows it by the lower LLTV alone", { ...enabled(GUARDED_LLTV_WAD), ...open }, "true");
-    checkGuarded("knows it by a closed factory beside both LLTVs", enabled(GUARDED_LLTV_WAD, LLTV_WAD), "true");
-    checkGuarded(
-      "does not with an open factory and both",
-      { ...enabled(GUARDED_LLTV_WAD, LLTV_WAD), ...open },
-      "false",
-    );
-    checkGuarded("does not by a closed factory alone", enabled(LLTV_WAD), "false");
-
+  describe("for lending", () => {
     const ROLE_OF = "getTargetFunctionRole(address,bytes4)";
-    const created = (marketId: string, changes = {}) => [
+    const created = (hash: string, changes = {}) => [
       "markets",
       "CreateMarket",
-      [marketId, { ...MARKET.params, ...changes }],
+      [hash, { ...MARKET.params, ...changes }],
     ];
     const history = (...more: unknown[]) => ({
       events: [["markets", "EnableLltv", [1n]], created(MARKET.id), ...more],
     });
     const usual = {
       ...USUAL,
-      ...enabled(GUARDED_LLTV_WAD),
       ...history(),
       "facility.asset": at("asset"),
       "markets.authority": at("authority"),
@@ -314,55 +299,49 @@ describe("the limits of rackbond govern", () => {
       await demandSafeLending(governanceOf(chain), chain.answers["call"] as OfficeCall);
       return "passes";
     });
+    const [place] = DEPLOYMENT.facilities;
+    const markets = [{ ...place!.markets[0], id: marketId(Object.values(MARKET.params)) }];
+    const filed = { ...DEPLOYMENT, facilities: [{ ...place, markets }] };
     const creating = (changes: object) => ({
       call: {
         to: at("markets"),
         data: INTERFACES.markets.encodeFunctionData("createMarket", [{ ...MARKET.params, ...changes }]),
       },
     });
-    check("lets the platform's own market be created", creating({}), "passes");
+    check(
+      "lets no market be created after its facility's time",
+      { ...creating({}), deployment: filed, "facility.state": 3n },
+      "Govern_MarketNotDue",
+    );
     for (const [what, changes] of Object.entries({
       "an unknown collateral": { collateralToken: at("stranger") },
       "a junior tranche": { collateralToken: at("equity") },
       "another price source": { oracle: at("equityPrice") },
       "another token": { loanToken: at("stranger") },
       "another rate model": { irm: at("stranger") },
-      "an LLTV one unit higher": { lltv: GUARDED_LLTV_WAD + 1n },
+      "another limit": { lltv: 1n },
     }))
-      check(`refuses a market with ${what}`, creating(changes), "Govern_UnsafeMarket");
-    const oneClass = { ...DEPLOYMENT, facilities: [{ ...DEPLOYMENT.facilities[0], classTokens: [at("senior")] }] };
+      check(`refuses a market with ${what}`, { ...creating(changes), deployment: filed }, "Govern_UnsafeMarket");
+    const oneClass = { ...filed, facilities: [{ ...filed.facilities[0], classTokens: [at("senior")] }] };
     check(
       "refuses a market for a facility's only class",
       { ...creating({}), deployment: oneClass },
       "Govern_UnsafeMarket",
     );
-    check("leaves other deployments alone", { ...creating({ irm: at("stranger") }), ...enabled(LLTV_WAD) }, "passes");
 
     const call = (line: string) => ({ call: typed(line) });
-    const [opening, everybody] = [call("gate.listHolder markets true"), { [`authority.${ROLE_OF}`]: ADMIN }];
-    check("opens lending if all is well", opening, "passes");
+    const everybody = { [`authority.${ROLE_OF}`]: ADMIN };
+    const checkRestricted = casesOf(usual, (chain) => isCreationRestricted(governanceOf(chain)));
+    checkRestricted("knows that only the risk manager creates markets", {}, "true");
     for (const [what, changes] of Object.entries<Answers>({
-      "others can create markets": everybody,
-      "the markets are older": older,
+      "that has another role": everybody,
+      "the markets are older": { deployment: OLDER_DEPLOYMENT },
       "their access manager has no code": { "authority.code": "0x" },
-      "the file lacks a market": history(created(id("other"))),
-      "a later market is unsafe": history(created(MARKET.id, { oracle: at("stranger") })),
     }))
-      check(`does not open it if ${what}`, { ...opening, ...changes }, "Govern_UnsafeLending");
-    check(
-      "does not open it without the markets' events",
-      { ...opening, events: [created(MARKET.id)] },
-      "Chain_NoHistory",
-    );
-    check("always lets it be closed", { ...call("gate.listHolder markets false"), ...everybody }, "passes");
-    check(
-      "does not take Leverage for the markets",
-      { ...call("gate.listHolder leverage true"), ...everybody },
-      "passes",
-    );
+      checkRestricted(`does not if ${what}`, changes, "false");
     const giving = (target: string, selectors: string, role: string) =>
       call(`authority.setTargetFunctionRole ${target} ${selectors} ${role}`);
-    const { selector } = MARKET_CREATION;
+    const { selector } = INTERFACES.markets.getFunction("createMarket");
     check("lets createMarket have the role RISK", giving("markets", selector, "RISK"), "passes");
     check(
       "gives it no other role, also among other functions",
@@ -390,20 +369,15 @@ describe("the limits of rackbond govern", () => {
     );
     const checkWords = casesOf(usual, async (chain) => {
       const given = [governanceOf(chain), chain.answers["call"] as OfficeCall] as const;
-      return (await unsafeLendingWords(...given)) ?? (await lendingCallWarnings(...given));
+      return (await unsafeLendingWords(...given)) ?? lendingCallWarnings(...given);
     });
-    checkWords("tells signers not to sign an unsafe opening", { ...opening, ...everybody }, /^Do not sign this/);
-    checkWords("tells them what a safe one needs", opening, /^This opens every market/);
-    checkWords("says nothing of that on other deployments", { ...opening, ...enabled(LLTV_WAD) }, "");
+    checkWords("tells signers not to sign an unsafe market", creating({ lltv: 1n }), /^Do not sign this/);
     checkWords("says nothing of other calls", { call: FEE }, "");
-    const unread = { ...opening, "markets.authority": LACKING };
+    const unread = { ...creating({}), deployment: filed, "facility.asset": LACKING };
     checkWords("does not take a failed reading for a reason", unread, "CALL_EXCEPTION");
-    checkWords("says nothing of delisting Leverage", call("gate.listHolder leverage false"), "");
-    checkWords(
-      "names a new market's risks, and that the file lacks it",
-      creating({ lltv: 1n }),
-      /could not be checked.*will not offer this market/,
-    );
+    checkWords("warns of delisting the markets", call("gate.listHolder markets false"), /no emergency stop/);
+    checkWords("says nothing of listing them", call("gate.listHolder markets true"), "");
+    checkWords("says nothing of delisting another contract", call("gate.listHolder exchange false"), "");
   });
 
   describe("for an older deployment", () => {

@@ -52,7 +52,6 @@ describe("the marks of a new deployment's contracts", () => {
       marks.lacksWorkout("facility", contracts.facility(ZeroAddress)),
       marks.lacksPremiums(contracts.compute!),
       marks.lacksPermits(contracts.bonds),
-      marks.lacksCreationRole(contracts.markets),
       marks.isBeforeRevision(contracts),
     ]);
     expect(answers).not.to.include(true);
