@@ -26,7 +26,6 @@ const AGENT_LIMITS = "findings/facility/limitsOfTheAgent";
 const CLOCKS = "findings/facility/clocksOfTheAgent";
 const BLOCKLISTED = "findings/facility/blocklistedLeases";
 const LENDING_RISKS = "findings/capital/statedRisks";
-const NO_PRICE = "findings/capital/evidenceRuleCosts";
 
 export const ISSUE_DETAILS: Readonly<Record<number, IssueDetails>> = {
   1: {
@@ -58,7 +57,7 @@ export const ISSUE_DETAILS: Readonly<Record<number, IssueDetails>> = {
       [AGENT_LIMITS, "stated risk: in a weak market"],
       [AGENT_LIMITS, "a dishonest agent halves"],
       [AGENT_LIMITS, "an operator that has no rival"],
-      ["findings/capital/lendingBidders", "without an independent bidder"],
+      [LENDING_RISKS, "without an independent bidder"],
     ],
     sparedBy: [[AGENT, "gives a lone bidder no price below book value"]],
   },
@@ -103,47 +102,6 @@ export const ISSUE_DETAILS: Readonly<Record<number, IssueDetails>> = {
     reason: "an automatic end lets lessees erase rent",
     shownBy: [["findings/telemetry/lateResolution", "holds an hourly escrow until"]],
     sparedBy: [["findings/telemetry/lateResolution", "holds no escrow of a take-or-pay lease"]],
-  },
-  9: {
-    place: "LotValue.isKnown",
-    move: "An operator stops a listed lot or lets its evidence lapse, and the shares then have no price. A blocklisting of a facility does the same, and one of `Leases` does so in all deals.",
-    bound: "the loans, less what the shares finally pay",
-    reason: "a price would let the operator liquidate sound loans, or lend on frozen cash",
-    shownBy: [
-      [NO_PRICE, "cost the depositors 154,534"],
-      [NO_PRICE, "if the token blocklists the leases"],
-      [LENDING_RISKS, "cannot be liquidated before the lot's sale"],
-      ["findings/capital/agreedEvidence", "leaves the depositors the loss of a sale at 40 %"],
-      ["findings/capital/poolAndYen", "a pool of 248 and 8 GPUs"],
-    ],
-  },
-  10: {
-    place: "LotValue._worthOf",
-    move: "An operator stops the GPUs for four days, or lets evidence above the deal's minimum lapse, and buys the liquidated shares.",
-    bound: "the posted shares' worth",
-    reason: "a second price shuts out honest bidders",
-    shownBy: [
-      ["findings/capital/agreedEvidence", "through four dark days alone"],
-      ["findings/capital/agreedEvidence", "a pool whose smallest lot has evidence class 1"],
-    ],
-  },
-  11: {
-    place: "Meters.observe",
-    move: "For about twelve days after a fire, any holder can borrow or sell to a liquidator at par.",
-    bound: "what is paid on that lot's value",
-    reason: "marking dark lots takes too much gas",
-    shownBy: [
-      [LENDING_RISKS, "a lot that burns in month 24"],
-      ["findings/capital/lendingKeeper", "burnt lot"],
-      ["findings/capital/lendingDepositor", "if she deposits after a fire"],
-    ],
-  },
-  14: {
-    place: "Bonds.giveCover",
-    move: "An operator takes the lien on its own lot just before this call, and proves its own duplicate. A guarded deployment closes the function.",
-    bound: "the cover",
-    reason: "`giveCoverTo` avoids it",
-    shownBy: [["findings/bond/coverRedirected", "stays a risk only if"]],
   },
   15: {
     place: "Enforcement.redemptionAssets",
@@ -250,7 +208,7 @@ export const ISSUE_DETAILS: Readonly<Record<number, IssueDetails>> = {
   27: {
     place: "Registry.attest",
     move: "An auditor attests an accomplice's copy of a lot at a higher level, or after shortening the original's evidence. The original is then at fault.",
-    bound: "the lot's bond and cover, and its value while frozen",
+    bound: "the lot's bond, and its value while frozen",
     reason: "the remedy slashed honest repairs",
     shownBy: [["findings/bond/auditorShortensTheEvidence", "Stated risk of an auditor's key"]],
   },
@@ -267,31 +225,6 @@ export const ISSUE_DETAILS: Readonly<Record<number, IssueDetails>> = {
     bound: "one advance",
     reason: "only an auditor can match the names",
     shownBy: [["findings/bond/namesOfAGpu", "under another of its names"]],
-  },
-  30: {
-    place: "Bonds.settleLoss",
-    move: "Anyone proves one duplicate GPU, and the cover pays any senior loss. Only facilities wait for a hearing.",
-    bound: "the cover",
-    reason: "no contract knows a loss's cause",
-    shownBy: [["findings/bond/coverWithoutALoss", "pays the seniors what they lack at the close"]],
-  },
-  31: {
-    place: "Markets.borrow",
-    move: "A holder borrows at par while a standstill, a lagging rating or short rents hide a default.",
-    bound: "the loan",
-    reason: "guarded deployments avoid it with 50 %",
-    shownBy: [
-      [LENDING_RISKS, "with a standstill of"],
-      [LENDING_RISKS, "a lessee that pays 76 % of two invoices"],
-      ["findings/capital/lendingLosses", "lenders' losses at an LLTV of 50 %"],
-    ],
-  },
-  32: {
-    place: "Valuation.classPriceWad",
-    move: "Before a half-yearly date or a balloon, anyone liquidates loans although all rent is paid.",
-    bound: "the dip and the liquidation bonus",
-    reason: "paid rent could return to its payer",
-    shownBy: [["findings/capital/lendingWarnings", "liquidates a loan on a tranche that is paid in full"]],
   },
   33: {
     place: "Stops.stop",
@@ -326,5 +259,56 @@ export const ISSUE_DETAILS: Readonly<Record<number, IssueDetails>> = {
     bound: "the remaining rent, and the lot's worth less its price",
     reason: "the dates and the enforcement would otherwise wait for ever",
     shownBy: [[BLOCKLISTED, "get a deal enforced whose lessee is willing to pay"]],
+  },
+  38: {
+    place: "Markets.withdraw",
+    move: "A depositor withdraws at par after a lessee's default, and leaves its part of the loss to the others. The wind-up can begin four months later, and never while the facility is blocklisted.",
+    bound: "the idle cash and the repayments until the wind-up",
+    reason: "an earlier wind-up would let one late rent end a sound market",
+    shownBy: [
+      [LENDING_RISKS, "lets one depositor leave whole after a public default"],
+      [LENDING_RISKS, "never winds up while its facility is blocklisted"],
+    ],
+  },
+  39: {
+    place: "Markets.supply",
+    move: "The shares keep their price for about a week after a fire. A new deposit then buys a part of the loans at par, and an earlier depositor can leave with it.",
+    bound: "that deposit",
+    reason: "the meters show a fire only after days",
+    shownBy: [
+      [LENDING_RISKS, "takes deposits for a week after a fire"],
+      ["findings/multisig/staleBatches", "an earlier lender leaves with a deposit"],
+    ],
+  },
+  40: {
+    place: "ClassPrice.showAlive",
+    move: "An operator warns a borrower two hours before it removes the GPUs, or forges readings after a fire. The held money is then paid out.",
+    bound: "the market's idle cash",
+    reason: "only the operator's hosts measure, and it can wait out any delay",
+    shownBy: [
+      [LENDING_RISKS, "whose borrower knew two hours before"],
+      [LENDING_RISKS, "whose operator forges the readings"],
+    ],
+  },
+  41: {
+    place: "Markets.borrow",
+    move: "A borrower borrows each repayment again, so that its depositors get no cash until the guardian pauses new loans.",
+    bound: "a wait for the rest of the tranche's life, at up to 15 % a year",
+    reason: "a borrower could pass any reserve of cash by a brief deposit",
+    shownBy: [[LENDING_RISKS, "borrows each repayment again"]],
+  },
+  42: {
+    place: "Markets.repayFromIncome",
+    move: "The income of posted shares repays their loan only when somebody calls this, and depositors gain by waiting. The keeper calls it after each payment date, and so can the borrower.",
+    bound: "15 % a year on the income that waits",
+    reason: "a payment date cannot visit every loan",
+    shownBy: [[LENDING_RISKS, "most if nobody sweeps"]],
+  },
+  43: {
+    place: "ClassPrice.price",
+    move: "A sponsor registers its lots above their cost, buys its own tranche A, and borrows against it. Only the auditor and the risk manager check that. The tools create no market for a tranche that its sponsor, operator or lessees mostly hold, but cannot see a friend's wallet.",
+    bound: "the market's deposits",
+    reason: "no contract knows what hardware has cost",
+    shownBy: [[LENDING_RISKS, "against a cost that it has overstated"]],
   },
 };

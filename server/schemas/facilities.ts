@@ -249,7 +249,7 @@ export const FacilitySchema = Type.Object(
     ),
     knownIssues: Type.Array(Count, {
       description:
-        "the numbers of the contracts' known issues that these terms expose it to (docs/rules/known-issues.md); loans against its shares, insurance and GPU-hours add others",
+        "the numbers of the contracts' known issues that these terms expose it to (docs/rules/known-issues.md); loans against its shares and GPU-hours add others",
     }),
     isBeforeRevision: Type.Boolean({
       description: "whether its system has the contracts of 0.9.0 or earlier, with further errors that later ones lack",

@@ -14,11 +14,8 @@ export const STATED_RISKS: Record<string, TestName[]> = {
   "docs/rules/limits.md#illiquidity": [["findings/facility/formerLeaseRefused", "still waits a year to close"]],
   "docs/rules/module-risks.md#lending-on-shares": [
     ["findings/capital/statedRisks", "a listed contract that cannot call claim"],
-    ["findings/capital/lendingBorrower", "if a lender takes all idle cash"],
+    ["findings/capital/statedRisks", "the credit risk of depositors"],
     ["findings/capital/lendingDeployed", "takes by a false price source"],
-  ],
-  "docs/rules/module-risks.md#insurers": [
-    ["findings/facility/coverAfterARefinancing", "the cover pays only the first lender"],
   ],
   "docs/rules/module-risks.md#gpu-hours": [["findings/compute/spotLockout", "a spot buyer who is locked out"]],
   "docs/rules/threats.md#offices": [["findings/facility/officesChooseTheBidder", "chooses who may bid"]],

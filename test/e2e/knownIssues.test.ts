@@ -29,7 +29,7 @@ describe("the known issues on a facility's page", function () {
     const numbers = await Promise.all((await fold.locator("li").all()).map((item) => item.getAttribute("value")));
     expect(numbers).to.include.members(["1", "3", "4", "15", "19"]).and.not.include("5").and.not.include("16");
     expect(await fold.innerText())
-      .to.contain("With loans against shares, also 9, 10, 11, 31, 32.")
+      .to.contain("With loans against shares, also 38, 39, 40, 41, 42, 43.")
       .and.not.contain("0.9.0");
     expect(await faultsOf(page, "known-issues", true)).to.deep.equal([]);
 

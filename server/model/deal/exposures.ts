@@ -8,7 +8,6 @@ import { advance } from "../risk/path.ts";
 import { openRun, units, type Run } from "../risk/run.ts";
 import type { LeasePlan, Start } from "../risk/start.ts";
 import { bookOf } from "../risk/value.ts";
-import { EVIDENCE_HAIRCUT_BPS } from "../risk/valueInputs.ts";
 import { dayOf, type Timetable } from "./dates.ts";
 import { applying, percent } from "./figureTexts.ts";
 
@@ -25,22 +24,7 @@ export function exposureNotesOf(start: Start, { periodMonths }: Timetable) {
     credits: creditsNote(start),
     deposit: depositNote(start, periodMonths),
     idleLot: idleLotNote(start),
-    mixedEvidence: describeMixedEvidence(start.deal),
   };
-}
-
-/** A note on lots whose evidence can lapse without a doubt, because a facility asks only for its lots' lowest class. */
-export function describeMixedEvidence({ lots, classes }: Deal): string | false {
-  const leastClass = Math.min(...lots.map(({ evidenceClass }) => evidenceClass));
-  const exposed = lots.filter(({ evidenceClass }) => evidenceClass > leastClass);
-  const keptBps = (evidenceClass: number) => 10_000 - Number(EVIDENCE_HAIRCUT_BPS[evidenceClass]);
-  const bestClass = Math.max(...lots.map(({ evidenceClass }) => evidenceClass));
-  const lostBps = Math.round(10_000 * (1 - keptBps(leastClass) / keptBps(bestClass)));
-  return (
-    classes.length > 0 &&
-    exposed.length > 0 &&
-    `The lots have mixed evidence classes, and the facility asks only for the lowest, class ${leastClass}. An operator that lets the better evidence of ${counted(exposed.length, "lot")} lapse takes up to ${percent(lostBps)} off that hardware's value, which can liquidate sound loans in a market for the shares. Attest all lots to one class, or finance those of class ${leastClass} in another deal.`
-  );
 }
 
 function plannedRentOf({ operation }: Deal, { lease, rents }: LeasePlan): number {

@@ -41,6 +41,6 @@ export function describeKnownIssues(numbers: readonly number[], notes: IssueNote
     ...(high.length === 0 ? [listGroup("high", high)] : []),
     listGroup("assumed", assumed),
     listGroup("medium", medium),
-    ...listUses().map((use) => withNotes(`With ${use.words.en}, also ${use.numbers.join(", ")}`, use.numbers)),
+    ...listUses().map((use) => `  With ${use.words.en}, also ${use.numbers.join(", ")}.`),
   ];
 }

@@ -63,7 +63,7 @@ export function reviewOf(json: unknown, rules?: ReadingRules): Review {
   const { line, notes } = baseCaseOf(start.deal, timetable, start);
   const opening = assumptionsOf(deal).length > 0 ? "By the contracts' rules alone: " : "";
   const yieldToWorst = yieldToWorstOf(deal, start);
-  const { credits, deposit, idleLot, mixedEvidence } = exposureNotesOf(start, timetable);
+  const { credits, deposit, idleLot } = exposureNotesOf(start, timetable);
   return {
     faults: [],
     deal,
@@ -76,16 +76,11 @@ export function reviewOf(json: unknown, rules?: ReadingRules): Review {
     ...(yieldToWorst && { yieldToWorst }),
     refusals: listRefusals(deal).map(({ code, facts }) => ({ code, en: String(facts["en"]), ja: String(facts["ja"]) })),
     acceptedRisks: listAcceptedRisks(deal),
-    notes: [
-      ...reading.notes,
-      ...notes.map((note) => opening + note),
-      ...applying(credits, deposit, idleLot, mixedEvidence),
-    ],
+    notes: [...reading.notes, ...notes.map((note) => opening + note), ...applying(credits, deposit, idleLot)],
     issueNotes: {
       4: idleLot,
       5: noteBalloon(deal),
       6: credits,
-      10: mixedEvidence,
       15: buyOutNote(deal),
     },
   };

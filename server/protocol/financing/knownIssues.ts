@@ -1,6 +1,6 @@
 // The high and medium defects of the contracts, and the deals that each can hurt. `deal --check`, the facility's page
-// and docs/rules/known-issues.md all come from this table. A number is never used again: 7, 12, 13 and 34 belong to
-// older deployments.
+// and docs/rules/known-issues.md all come from this table. A number is never used again: 7, 9 to 14, 30 to 32 and 34
+// belong to older deployments.
 
 /** The terms of a deal that decide its exposure. */
 export interface SetUp {
@@ -46,7 +46,6 @@ export const SEVERITIES = {
 /** What can be added to any deal after its closing. */
 export const USES = {
   lending: { en: "loans against shares", ja: "持分を担保とする借入" },
-  insurance: { en: "on-chain insurance", ja: "オンチェーンの保険" },
   hours: { en: "GPU-hours", ja: "GPU時間の販売" },
 };
 
@@ -68,7 +67,7 @@ const makeIssue =
     exposed,
     title: { en, ja },
   });
-const [high, assumed, medium] = [makeIssue("high"), makeIssue("assumed"), makeIssue("medium")];
+export const [high, assumed, medium] = [makeIssue("high"), makeIssue("assumed"), makeIssue("medium")];
 
 export const KNOWN_ISSUES: readonly KnownIssue[] = [
   assumed(1, "purchases and pools", "A feigned casualty frees a lot", "滅失を装ってロットを解放できます"),
@@ -88,10 +87,6 @@ export const KNOWN_ISSUES: readonly KnownIssue[] = [
     "An unresolved halt holds hourly escrows",
     "報告の停止が続くと従量賃料の前払金が戻りません",
   ),
-  high(9, ["lending"], "An operator can block liquidations", "GPU事業者は清算を妨げられます"),
-  high(10, ["lending"], "An operator can lower the shares' price", "GPU事業者は持分の価格を下げられます"),
-  high(11, ["lending"], "Burnt GPUs keep their value for days", "焼失したGPUの評価額が何日も残ります"),
-  high(14, ["insurance"], "An operator can take an insurer's cover", "GPU事業者は保険金を横取りできます"),
   assumed(15, "callable purchases", "A call takes the equity's profit", "期限前償還で劣後持分の利益が奪われます"),
   high(
     16,
@@ -117,9 +112,6 @@ export const KNOWN_ISSUES: readonly KnownIssue[] = [
   medium(27, "all deals", "An auditor can frame a lot", "監査人は正当なロットを凍結させられます"),
   medium(28, "all deals", "A lot can stay without a meter", "ロットが計測されないままになることがあります"),
   medium(29, "all deals", "A GPU can be pledged under two names", "GPUを別の名前で二重に担保提供できます"),
-  medium(30, ["insurance"], "An insurer pays an unrelated loss", "保険者が無関係な損失を負担します"),
-  medium(31, ["lending"], "Loans at 77 % outrun their price", "77%の借入では価格の反映が間に合いません"),
-  medium(32, ["lending"], "A sound tranche can dip below par", "健全なトランシェが額面を下回ることがあります"),
   medium(33, ["hours"], "No contract sees a buyer's login", "コントラクトは買い手がログインできるかを確認できません"),
   assumed(
     35,
@@ -139,6 +131,27 @@ export const KNOWN_ISSUES: readonly KnownIssue[] = [
     "Blocklisted leases get a willing payer enforced",
     "リースのコントラクトがブロックリストに載ると支払う意思があっても担保権が実行されます",
   ),
+  medium(38, ["lending"], "The first depositor to withdraw escapes a loss", "先に引き出した貸し手は損失を免れます"),
+  medium(39, ["lending"], "A deposit just after a fire pays par", "火災の直後の預入も額面で受け付けられます"),
+  medium(
+    40,
+    ["lending"],
+    "An operator can get a doomed loan paid out",
+    "GPU事業者は返済の見込みのない借入を実行させられます",
+  ),
+  medium(41, ["lending"], "A borrower can keep a deposit lent", "借り手は再借入によって預入金を拘束し続けられます"),
+  medium(
+    42,
+    ["lending"],
+    "Income stops no interest until it repays the loan",
+    "分配金は返済に充当されるまで利息を止めません",
+  ),
+  medium(
+    43,
+    ["lending"],
+    "A sponsor can borrow against an overstated cost",
+    "スポンサーは過大な取得原価をもとに借入できます",
+  ),
 ];
 
 /** The numbers of the issues that can hurt a deal without any further use of it. */
@@ -147,12 +160,10 @@ export function listExposures(setUp: SetUp): number[] {
   return KNOWN_ISSUES.filter(isExposed).map(({ number }) => number);
 }
 
-/** Each use, with the numbers of the issues that it adds to any deal. */
-export function listUses() {
-  return (Object.keys(USES) as Use[]).map((use) => ({
-    words: USES[use],
-    numbers: KNOWN_ISSUES.filter(({ exposed }) => typeof exposed !== "string" && exposed.includes(use)).map(
-      ({ number }) => number,
-    ),
-  }));
+/** Each use, with the issues that it adds to any deal. */
+export function listUses(all = KNOWN_ISSUES) {
+  return (Object.keys(USES) as Use[]).map((use) => {
+    const issues = all.filter(({ exposed }) => typeof exposed !== "string" && exposed.includes(use));
+    return { words: USES[use], issues, numbers: issues.map(({ number }) => number) };
+  });
 }

@@ -10,7 +10,6 @@ import { HDNodeWallet, MaxUint256, id, toUtf8Bytes } from "ethers";
 import type { Call } from "../../../server/actions/action.ts";
 import { directBuilder } from "../../../server/deploy/builder.ts";
 import { buildFacility } from "../../../server/deploy/facility.ts";
-import { GUARDED_LLTV_WAD } from "../../../server/deploy/parameters.ts";
 import { defaultPayeesOf } from "../../../server/model/deal/budget.ts";
 import { leaseTermsOf } from "../../../server/model/deal/leases.ts";
 import { dealTemplate } from "../../../server/model/deal/template.ts";
@@ -165,10 +164,10 @@ export async function commandWorld(...given: Parameters<typeof twoDealsWorld>) {
       nowAt: await time.latest(),
       newModels: [],
       modelsWithoutFeed: [],
-      lltvWad: GUARDED_LLTV_WAD,
       created: async () => (await w.factory.queryFilter(w.factory.filters.FacilityCreated())).at(-1)!.args,
     });
     deployment.facilities.push(place);
+    for (const market of place.markets) await w.markets.createMarket(market);
     return place;
   };
 

@@ -2,7 +2,6 @@ import { BrowserProvider, MaxUint256, id, type Signer, type TransactionRequest }
 
 import { directBuilder } from "../../../server/deploy/builder.ts";
 import { buildFacility } from "../../../server/deploy/facility.ts";
-import { GUARDED_LLTV_WAD } from "../../../server/deploy/parameters.ts";
 import { openHolder, type Exit } from "../../../server/exit/steps.ts";
 import { startKeeper } from "../../../server/keeper/keeper.ts";
 import { defaultPayeesOf } from "../../../server/model/deal/budget.ts";
@@ -14,7 +13,7 @@ import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { DAY } from "../../contracts/facilityWorld.ts";
 import { keeperWorld } from "./keeperWorld.ts";
 
-// A guarded deployment with open lending and the real keeper, in which the template's lot can pass through several
+// A guarded deployment with the real keeper, in which the template's lot can pass through several
 // deals. Alice holds tranche A, Bob a purchase's equity, and the stranger lends in the markets. This file has no test.
 
 export const START = "2027-02-01";
@@ -30,7 +29,6 @@ export async function twoDealsWorld(...given: Parameters<typeof keeperWorld>) {
   const valuation = await ethers.getContractAt("Valuation", addresses.valuation);
   const places: Deployment["facilities"] = [];
   const deployment = { chainId: 31337, addresses, facilities: places, startBlock: 0, indexFeeds: [] } as never;
-  await w.gate.listHolder(markets, true);
   await w.bonds.connect(operator).post(await w.bonds.lotBondId(1), await w.bonds.requiredLotAssets(1));
 
   /** Creates the facility of a deal file with its market, and fills its classes. */
@@ -48,10 +46,10 @@ export async function twoDealsWorld(...given: Parameters<typeof keeperWorld>) {
       nowAt: await time.latest(),
       newModels: [],
       modelsWithoutFeed: [],
-      lltvWad: GUARDED_LLTV_WAD,
       created: async () => (await factory.queryFilter(factory.filters.FacilityCreated())).at(-1)!.args,
     });
     places.push(place);
+    for (const market of place.markets) await markets.createMarket(market);
     const facility = await ethers.getContractAt("Facility", place.address);
     for (const [i, holder] of [w.alice, deal.ownership === "loan" ? operator : w.bob].entries()) {
       await w.asset.connect(holder).approve(facility, MaxUint256);

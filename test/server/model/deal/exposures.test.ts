@@ -29,16 +29,6 @@ describe("The check of a deal file, on what investors have at stake", () => {
     expect(reviewOf(TEMPLATE).summary.at(-1)).to.contain("With unrated lessees, the loan to value peaks at 86%");
   });
 
-  it("notes lots of mixed evidence classes, with what a lapse takes", () => {
-    const withClasses = (...classes: number[]) =>
-      notesOf({
-        ...TEMPLATE,
-        lots: classes.map((evidenceClass, place) => ({ ...LOT, name: `lot ${place}`, evidenceClass })),
-      });
-    expect(withClasses(2, 1, 2)).to.match(/mixed evidence classes.* class 1\..* of 2 lots lapse takes up to 37\.5%/);
-    expect(withClasses(3, 3)).not.to.contain("mixed evidence");
-  });
-
   it("notes a breach that only a rating prevents, and no breach twice", () => {
     const covenants = { maxLtv: "80%" };
     expect(notesWith({}, { covenants })).to.match(/^If the lessees are unrated.* breached on 2027-/);

@@ -4,7 +4,7 @@ import { describeKnownIssues, findKnownIssues } from "../../../../server/model/d
 import { dealTemplate } from "../../../../server/model/deal/template.ts";
 import { parseDeal } from "../../../../server/model/dealFile.ts";
 import { listOlderExposures, OLDER_ISSUES } from "../../../../server/older/knownIssues.ts";
-import { KNOWN_ISSUES } from "../../../../server/protocol/financing/knownIssues.ts";
+import { KNOWN_ISSUES, listUses } from "../../../../server/protocol/financing/knownIssues.ts";
 
 const TEMPLATE = dealTemplate("2027-03-01");
 const LOT = TEMPLATE.lots[0]!;
@@ -61,5 +61,10 @@ describe("the known issues of an older deployment's facility", () => {
     const worst = { ownership: null, isCallable: true, isPool: true, hasUnlistedLease: true, hasCredits: true };
     expect(listHigh(listOlderExposures(worst))).to.deep.equal([1, 2, 3, 4, 5, 6, 7, 8, 15, 16, 17]);
     expect(Math.max(...listOlderExposures(worst))).to.equal(29);
+  });
+
+  it("include those of liquidations, and none of today's loans", () => {
+    expect(listUses(OLDER_ISSUES).map(({ numbers }) => numbers)).to.deep.equal([[9, 10, 11, 31, 32], [33]]);
+    expect(listUses().map(({ numbers }) => numbers)).to.deep.equal([[38, 39, 40, 41, 42, 43], [33]]);
   });
 });

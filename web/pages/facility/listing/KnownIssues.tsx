@@ -1,6 +1,11 @@
 import { List, Stack, Text } from "@mantine/core";
 import { OLDER_ISSUES } from "../../../../server/older/knownIssues.ts";
-import { KNOWN_ISSUES, SEVERITIES, listUses } from "../../../../server/protocol/financing/knownIssues.ts";
+import {
+  KNOWN_ISSUES,
+  SEVERITIES,
+  listUses,
+  type KnownIssue,
+} from "../../../../server/protocol/financing/knownIssues.ts";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import { Fold } from "../../../components/Fold.tsx";
 import { inBoth, useLanguage, useWords } from "../../../language.tsx";
@@ -25,6 +30,19 @@ const issueWords = inBoth({
     further: (use, numbers) => `${use}を利用する場合は、さらに：${numbers}`,
   },
 });
+
+function IssueList({ issues }: { issues: readonly KnownIssue[] }) {
+  const { language } = useLanguage();
+  return (
+    <List type="ordered" size="sm" spacing={4} mt="xs" withPadding>
+      {issues.map(({ number, title }) => (
+        <List.Item key={number} value={number}>
+          {title[language]}
+        </List.Item>
+      ))}
+    </List>
+  );
+}
 
 /** The known defects of the contracts that a facility's terms expose it to. */
 export function KnownIssues({ facility }: { facility: Facility }) {
@@ -55,22 +73,15 @@ export function KnownIssues({ facility }: { facility: Facility }) {
           <div key={heading}>
             <h3>{heading}</h3>
             {group.length === 0 && <Text size="sm">{words.none}</Text>}
-            <List type="ordered" size="sm" spacing={4} mt="xs" withPadding>
-              {group.map(({ number, title }) => (
-                <List.Item key={number} value={number}>
-                  {title[language]}
-                </List.Item>
-              ))}
-            </List>
+            <IssueList issues={group} />
           </div>
         ))}
-        <div>
-          {listUses().map(({ words: use, numbers }) => (
-            <Text key={use.en} size="sm">
-              {words.further(use[language], numbers.join(", "))}
-            </Text>
-          ))}
-        </div>
+        {listUses(all).map(({ words: use, issues, numbers }) => (
+          <div key={use.en}>
+            <Text size="sm">{words.further(use[language], numbers.join(", "))}</Text>
+            <IssueList issues={issues} />
+          </div>
+        ))}
       </Stack>
     </Fold>
   );
