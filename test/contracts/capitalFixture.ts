@@ -3,7 +3,7 @@ import { openExchange } from "./capitalExchange.ts";
 import { openMarkets } from "./capitalPlaces.ts";
 import { A, capitalStage, DAY, HOUR, UNIT } from "./capitalStage.ts";
 
-// The capital stage in a typical state: valuations are fresh, Alice has a loan, and Dave has posted residual shares.
+// The capital stage in a typical state: valuations are fresh, Alice was paid a loan, and Dave has posted residual shares.
 
 export async function capitalFixture() {
   const stage = await capitalStage();
@@ -16,7 +16,9 @@ export async function capitalFixture() {
   await stage.appraise();
 
   await markets.connect(alice).supplyCollateral(senior.params, 100_000n * UNIT, alice, "0x");
-  await markets.connect(alice).borrow(senior.params, 50_000n * UNIT, 0, alice, alice);
+  await markets.connect(alice).borrow(senior.params, 40_000n * UNIT, 0, alice, alice);
+  await credit.showAlive(senior);
+  await markets.settleLoan(senior.params, alice);
   await markets.connect(dave).supplyCollateral(residual.params, 100_000n * UNIT, dave, "0x");
 
   const oracleOf = async (place: (typeof places)[0]) => ethers.getContractAt("ClassPrice", place.params.oracle);
@@ -25,15 +27,6 @@ export async function capitalFixture() {
     const { collateralShares } = await markets.position(place.id, who);
     const price = await (await oracleOf(place)).price();
     return (((collateralShares * price) / 10n ** 36n) * place.params.lltv) / 10n ** 18n;
-  };
-  /**
-   * Dave borrows 98 % of his limit. The margin is needed because residual shares lose value every second, as interest
-   * accrues to the seniors.
-   */
-  const indebt = async () => {
-    const most = ((await mostOf(residual, dave.address)) * 98n) / 100n;
-    await markets.connect(dave).borrow(residual.params, most, 0, dave, dave);
-    return most;
   };
   /** Advances a day, fixes the index at `cents` a GPU-hour, and appraises both facilities. */
   const reprice = async (cents: number) => {
@@ -46,25 +39,6 @@ export async function capitalFixture() {
     await networkHelpers.time.increase(hours * HOUR);
     await stage.appraise();
   };
-  /** Flags an unhealthy loan, and takes a step each hour until its asked price is the exit price. */
-  const lowerToExit = async (place: (typeof places)[0], who: string) => {
-    const source = await oracleOf(place);
-    await markets.flag(place.params, who);
-    for (;;) {
-      await refresh();
-      const exitPrice = (await source.isWorthless()) ? 0n : await source.price();
-      const mayStep = await markets.flag.staticCall(place.params, who).then(
-        () => true,
-        (error: unknown) => {
-          if (!String(error).includes("Market_AlreadyFlagged")) throw error;
-          return false;
-        },
-      );
-      if (!mayStep) return;
-      await markets.flag(place.params, who);
-      if ((await markets.lastStep(place.id, who)).storedScaled <= exitPrice) return;
-    }
-  };
   return {
     ...stage,
     ...credit,
@@ -73,25 +47,19 @@ export async function capitalFixture() {
     residual,
     oracleOf,
     mostOf,
-    indebt,
     reprice,
     refresh,
-    lowerToExit,
   };
 }
 
 export type CapitalFixture = Awaited<ReturnType<typeof capitalFixture>>;
 
-/** Checks that without a usable valuation borrowing and liquidation are refused, while repaying and withdrawing work. */
+/** Checks that without a usable valuation loans and deposits are refused, while repaying and withdrawing work. */
 export async function expectClosed(w: CapitalFixture, error: string): Promise<void> {
-  const { markets, senior, residual, valuation, alice, bob, dave, erin, deal1 } = w;
+  const { markets, senior, valuation, alice, bob, erin, deal1 } = w;
   const refused = [
     () => markets.connect(alice).borrow(senior.params, 1, 0, alice, alice),
-    () => markets.connect(dave).borrow(residual.params, 1, 0, dave, dave),
-    () => markets.connect(alice).withdrawCollateral(senior.params, 1, alice, alice),
-    () => markets.connect(alice).claimIncome(senior.params, alice, alice),
-    () => markets.connect(erin).liquidate(residual.params, dave, 1, 0, "0x"),
-    () => markets.connect(erin).flag(residual.params, dave),
+    () => markets.connect(erin).supply(senior.params, UNIT, 0, erin, "0x"),
   ];
   for (const call of refused) await expect(call()).to.be.revertedWithCustomError(valuation, error);
 
@@ -99,7 +67,7 @@ export async function expectClosed(w: CapitalFixture, error: string): Promise<vo
   await markets.connect(alice).supplyCollateral(senior.params, 1, alice, "0x");
   await markets.connect(alice).repayFromIncome(senior.params, alice);
   await markets.connect(erin).withdraw(senior.params, UNIT, 0, erin, erin);
-  await markets.connect(erin).supply(senior.params, UNIT, 0, erin, "0x");
+  await markets.connect(alice).repayAndWithdraw(senior.params, UNIT, alice, alice);
   await deal1.tokens[A]!.connect(alice).transfer(bob, 1);
   const owed = (await markets.position(senior.id, alice)).borrowShares;
   await markets.connect(alice).repay(senior.params, 0, owed, alice, "0x");

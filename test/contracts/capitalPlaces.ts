@@ -1,10 +1,10 @@
-import { A, R, UNIT, type CapitalStage } from "./capitalStage.ts";
+import { A, HOUR, R, UNIT, type CapitalStage } from "./capitalStage.ts";
 
 // Three lending markets on the capital stage: for the first facility's senior and residual classes, and for the second
-// facility's senior class.
+// facility's senior class. The residual class has no price, so its shares are only posted.
 
 export const WAD = 10n ** 18n;
-export const LLTVS = [(WAD * 80n) / 100n, (WAD * 50n) / 100n] as const;
+export const LLTV = WAD / 2n;
 export const PRICE_SCALE = 10n ** 36n;
 
 export interface Params {
@@ -28,8 +28,8 @@ export async function openMarkets(stage: CapitalStage) {
   await gate.listHolder(markets, true);
   const kinked = await ethers.deployContract("KinkedRate", [0n, WAD / 25n, 2n * WAD, (WAD * 9n) / 10n]);
   await markets.enableIrm(kinked);
-  for (const lltv of LLTVS) await markets.enableLltv(lltv);
-  const open = async (deal: number, classIndex: number, lltv: bigint): Promise<MarketPlace> => {
+  await markets.enableLltv(LLTV);
+  const open = async (deal: number, classIndex: number): Promise<MarketPlace> => {
     const { facility, tokens } = deals[deal]!;
     const oracle = await ethers.deployContract("ClassPrice", [valuation, facility, classIndex, ethers.ZeroAddress]);
     const params = {
@@ -37,14 +37,14 @@ export async function openMarkets(stage: CapitalStage) {
       collateralToken: await tokens[classIndex]!.getAddress(),
       oracle: await oracle.getAddress(),
       irm: await kinked.getAddress(),
-      lltv,
+      lltv: LLTV,
     };
     await markets.createMarket(params);
     const types = ["address", "address", "address", "address", "uint256"];
     const id = ethers.keccak256(ethers.AbiCoder.defaultAbiCoder().encode(types, Object.values(params)));
     return { params, id, deal, classIndex };
   };
-  const places = [await open(0, A, LLTVS[0]), await open(0, R, LLTVS[1]), await open(1, A, LLTVS[0])];
+  const places = [await open(0, A), await open(0, R), await open(1, A)];
   for (const account of [...holders, mallory]) {
     await asset.connect(account).approve(markets, ethers.MaxUint256);
     for (const { tokens } of deals) {
@@ -53,7 +53,17 @@ export async function openMarkets(stage: CapitalStage) {
   }
   for (const { params } of places)
     await markets.connect(stage.erin).supply(params, 1_000_000n * UNIT, 0, stage.erin, "0x");
-  return { markets, kinked, places };
+  /** Shows that all GPUs of a market's facility work in the next hour, for which the mock need not wait. */
+  const showAlive = async ({ params, deal }: MarketPlace) => {
+    const epoch = Math.floor((await stage.networkHelpers.time.latest()) / HOUR);
+    const lotIds = stage.lotIds[deal]!;
+    for (const lotId of lotIds) {
+      const { availableGpuSec } = await stage.meters.meterAt(lotId, epoch);
+      await stage.meters.setAvailable(lotId, epoch + 1, availableGpuSec + BigInt(8 * HOUR));
+    }
+    return await (await ethers.getContractAt("ClassPrice", params.oracle)).showAlive(lotIds, epoch, epoch + 1);
+  };
+  return { markets, kinked, places, showAlive };
 }
 
 export type CapitalMarkets = Awaited<ReturnType<typeof openMarkets>>;

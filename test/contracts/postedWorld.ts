@@ -9,9 +9,9 @@ export async function createPosted() {
   const { ethers, alice, bob, carol, mallory, asset, gate, token, issuer } = w;
   const markets = await ethers.deployContract("Markets", [await w.manager.getAddress()]);
   const irm = await ethers.deployContract("KinkedRate", [0n, WAD / 100n, WAD / 10n, (WAD * 9n) / 10n]);
-  const oracle = await ethers.deployContract("MockSeams", [asset]);
-  const lltv = (WAD * 8n) / 10n;
-  await oracle.setPrice(PAR);
+  const oracle = await ethers.deployContract("MockPrice");
+  const lltv = WAD / 2n;
+  await oracle.set(PAR, true);
   await markets.enableIrm(irm);
   await markets.enableLltv(lltv);
   await gate.listHolder(markets, true);
