@@ -1,6 +1,6 @@
 import { BPS } from "./units.ts";
 
-// An order of the exchange, and the price of filling it (docs/rules/capital.md §4).
+// An order of the exchange, and the price of filling it (docs/rules/capital.md §3).
 
 /** The order that a maker signs. It has the fields of the contract's struct. */
 export interface Order {

@@ -6,7 +6,7 @@ import { asContractsTake } from "./telemetry/signature.ts";
 import { extendedStruct, structDigest, structOf, type Domain } from "./typed.ts";
 
 // How an order of the exchange is hashed and signed. A bound order also has a limit on what was paid per share
-// (docs/rules/capital.md §4).
+// (docs/rules/capital.md §3).
 
 export type { Order } from "./fill.ts";
 
