@@ -1,5 +1,6 @@
 import { ZeroHash, type Block, type JsonRpcProvider, type Wallet } from "ethers";
 
+import { owedAssets as debtOf } from "../server/model/market.ts";
 import { contractsAt, explainRevert, send, sendAppraisal } from "../server/protocol/contracts.ts";
 import type { Deployment } from "../server/protocol/deployment.ts";
 import { signOrder, type Order } from "../server/protocol/order.ts";
@@ -25,15 +26,14 @@ export interface Actors {
   endDay(at: number): Promise<void>;
   /**
    * After a payment date holders claim. After the first date the second investor sells shares to the saver, and the
-   * first borrows, unless the deployment is an older one. After later ones the first investor repays, from income and
-   * from its own money.
+   * first borrows, unless the deployment is an older one. After later ones the income of its shares repays that loan,
+   * and in the end it takes the shares back.
    */
   afterPayment(paymentIndex: number): Promise<string[]>;
 }
 
-// The loan as a part of the collateral's value: well below the liquidation loan-to-value of 77 %.
-const BORROW_BPS = 5_000n;
-const REPAY_PARTS = 10n;
+/** The loan as a part of its shares' lending price. The limit is half. */
+const BORROW_BPS = 4_500n;
 /**
  * The part of its shares that the second investor sells once, their price as a part of their principal, and the most
  * accrued interest in that sale.
@@ -89,24 +89,29 @@ export function actorsOf(
       await send(as(cast.lender).markets.supply(params, lentAssets, 0n, cast.lender.address, "0x"));
     }
     await send(own.markets.borrow(params, assets, 0n, borrower.address, borrower.address));
-    return `investor posts senior shares of ${dollars(shares)} and borrows ${dollars(assets)}`;
+    return `investor posts senior shares of ${dollars(shares)} and borrows ${dollars(assets)}, which is held for a day or two`;
   };
 
   const repay = async (): Promise<string> => {
     const [borrower] = cast.investors as [Wallet];
     const own = as(borrower);
-    const income = await own.markets.claimableIncome(params, borrower.address);
-    const debt = await own.markets.position(params.id, borrower.address);
-    if (debt.borrowShares === 0n) return "investor owes nothing";
-    if (income > 0n) await send(own.markets.repayFromIncome(params, borrower.address));
-    const { borrowShares } = await own.markets.position(params.id, borrower.address);
-    const part = borrowShares / REPAY_PARTS;
-    if (part > 0n) {
-      const { totalBorrowAssets, totalBorrowShares } = await own.markets.market(params.id);
-      await fund(context, borrower, addresses.markets, (part * totalBorrowAssets) / totalBorrowShares + 1_000_000n);
-      await send(own.markets.repay(params, 0n, part, borrower.address, "0x"));
-    }
-    return `investor repays ${dollars(income)} from the income of the collateral, and a tenth of the rest`;
+    const { address } = borrower;
+    const readDebt = async () =>
+      debtOf(await own.markets.market(params.id), (await own.markets.position(params.id, address)).borrowShares);
+    // The keeper sweeps the income, except on an older deployment.
+    if (
+      isOlderSystem(addresses) &&
+      (await readDebt()) > 0n &&
+      (await own.markets.claimableIncome(params, address)) > 0n
+    )
+      await send(own.markets.repayFromIncome(params, address));
+    const debtAssets = await readDebt();
+    if (debtAssets > 0n) return `the income of the investor's shares brings its debt down to ${dollars(debtAssets)}`;
+    const { collateralShares } = await own.markets.position(params.id, address);
+    if (collateralShares === 0n) return "investor owes nothing";
+    await send(own.markets.claimIncome(params, address, address));
+    await send(own.markets.withdrawCollateral(params, collateralShares, address, address));
+    return `the investor's loan is repaid, and it takes back senior shares of ${dollars(collateralShares)}`;
   };
 
   /** The second investor signs a sell order, and the saver fills it. */

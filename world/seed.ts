@@ -41,6 +41,8 @@ export interface SeedOptions {
   callableAt?: number;
   callPricesWad?: readonly bigint[] | undefined;
   hasDemo?: boolean | undefined;
+  /** The creation code of the prices, if it is not today's. */
+  priceCode?: string | undefined;
   isReserveFunded?: boolean;
   isListed?: boolean | undefined;
   isPurchase?: boolean | undefined;
@@ -154,7 +156,8 @@ export async function seed(options: SeedOptions, form = chooseForm(options)): Pr
   for (let index = listedLeaseIds.length; index < lots.length; index++) await letLot(index, facility);
   const deployer = cast.admin.connect(provider);
   const prices = [];
-  for (const classIndex of classTokens.keys()) prices.push(await openPrice(deployer, addresses, facility, classIndex));
+  for (const classIndex of classTokens.keys())
+    prices.push(await openPrice(deployer, addresses, facility, classIndex, options.priceCode));
   const [token, oracle] = [classTokens[0] as string, prices[0] as string];
   const market = await openMarket(options, facility, { token, oracle }, as(cast.admin));
   const facilities = [{ address: facility, classTokens, prices, markets: [market] }];
@@ -400,6 +403,7 @@ export async function openLease(
   return await leases.leaseCount();
 }
 
+/** The deployer still has the risk manager's role. The lender supplies as much as tranche A is owed. */
 async function openMarket(
   options: SeedOptions,
   facility: string,

@@ -54,6 +54,8 @@ export interface WorldOptions {
   isHandedOver?: boolean;
   /** Whether a new world is seeded for visitors. */
   hasDemo?: boolean;
+  /** The creation code of the prices, if it is not today's. */
+  priceCode?: string | undefined;
   /** The folder for the deployment's file. If the file exists, its deployment is used. */
   folder: string;
 }

@@ -10,9 +10,11 @@ import { isStateMissing } from "./rpcError.ts";
 // Multicall3, an idle turn takes two or three requests.
 
 /** A signer of ethers. */
-type Signer = Required<Pick<ContractRunner, "call" | "estimateGas" | "sendTransaction">>;
+type Signer = Required<Pick<ContractRunner, "call" | "estimateGas" | "sendTransaction">> & {
+  getAddress(): Promise<string>;
+};
 
-export interface TurnRunner extends ContractRunner {
+export interface TurnRunner extends ContractRunner, Pick<Signer, "getAddress"> {
   /** Begins a turn on the state after a block. */
   begin(blockHash: string): Promise<void>;
 }
@@ -48,6 +50,7 @@ export function turnRunner(signer: Signer, provider: Provider & CallProvider): T
 
   return {
     provider,
+    getAddress: () => signer.getAddress(),
     async begin(hash) {
       const before = [...asked.values()];
       blockHash = hash as Hex;

@@ -1,14 +1,12 @@
 import type { DueCall } from "../actions/due/call.ts";
 import type { Cause, Wait } from "../protocol/waits.ts";
 
-type BondVerb = "slash" | "meet";
 type MarketVerb = "clear" | "count" | "doubt" | "trust" | "reprice" | "void" | "assign" | "fill" | "close" | "refund";
-type Verb =
-  "record" | "settle" | "distribute" | "observe" | "appraise" | "claim" | "flag" | "step" | "unflag" | "liquidate";
+type Verb = "settle" | "distribute" | "observe" | "appraise" | "claim" | "slash";
 
 /** One thing the keeper did. */
 export interface KeeperAction {
-  readonly verb: Verb | MarketVerb | BondVerb | DueCall["verb"] | "fix" | "convert" | "declareSilence" | "update";
+  readonly verb: Verb | MarketVerb | DueCall["verb"] | "fix" | "convert" | "declareSilence" | "update";
   readonly subject: string;
 }
 

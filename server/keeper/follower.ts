@@ -34,8 +34,6 @@ interface Source<Name extends SystemContract, Book> {
   /** The names of the events that the book needs; all, if it is not given. */
   readonly events?: readonly string[];
   readonly open: () => Book;
-  /** Whether the book is handed out as soon as the search has ended, even in the middle of a turn. */
-  readonly isUrgent?: boolean;
 }
 
 /** Adds the new events to a book, which is made anew after a re-org. There is none while its history is searched. */
@@ -50,7 +48,7 @@ export interface Follower {
   isSearching(): boolean;
   /** Does the search that the books wait for, if there is one. Calls at the same time share it. */
   search(): Promise<void>;
-  /** Hands the books out again if their search has ended. A turn begins with this, so that it has all books or none, apart from urgent ones. */
+  /** Hands the books out again if their search has ended. A turn begins with this, so that it has all books or none. */
   resume(): void;
 }
 
@@ -123,7 +121,7 @@ export function openFollower(provider: Provider, deployment: Deployment, searche
   };
 
   return {
-    follow({ names: own, events = own.flatMap((name) => eventNamesOf(deployment, name)), open, isUrgent = false }) {
+    follow({ names: own, events = own.flatMap((name) => eventNamesOf(deployment, name)), open }) {
       let book = open();
       let lookedAt: bigint | undefined;
       for (const name of own) names.add(name);
@@ -141,7 +139,7 @@ export function openFollower(provider: Provider, deployment: Deployment, searche
           await readOn(nowAt);
           lookedAt = noted && nowAt;
         }
-        return history === "known" || (isUrgent && history === "found") ? book : undefined;
+        return history === "known" ? book : undefined;
       };
     },
     isSearching: () => history !== "known",

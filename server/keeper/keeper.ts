@@ -1,6 +1,6 @@
 import { isError } from "ethers";
 
-import { FAILED, type DueCall } from "../actions/due/call.ts";
+import { DUST_PARTS, FAILED, type DueCall } from "../actions/due/call.ts";
 import { keepFacility } from "../actions/due/duties.ts";
 import { nextPaymentOf } from "../actions/due/nextPayment.ts";
 import { isOlder } from "../older/marks.ts";
@@ -9,7 +9,7 @@ import { FACILITY_STATES } from "../protocol/deal.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { nodeErrorOf } from "../protocol/nodeError.ts";
 import { Refusal } from "../protocol/refusal.ts";
-import { isAlert, waitText, type Wait } from "../protocol/waits.ts";
+import { waitText, type Wait } from "../protocol/waits.ts";
 import { rentWaitOf, type EventFacts } from "../chain/paymentWait.ts";
 import { convertedAssets, rateRayOf } from "../protocol/currencies.ts";
 import {
@@ -24,7 +24,6 @@ import {
 import { openCallReports } from "./agentCalls.ts";
 import { bondsKeeper } from "./bonds.ts";
 import { callerOf } from "./caller.ts";
-import { marketKeeper } from "./capital.ts";
 import { DAY_ERRAND_COUNT } from "./compute/errands.ts";
 import { computeKeeper } from "./compute/market.ts";
 import { currencyKeeper } from "./currencies.ts";
@@ -33,7 +32,7 @@ import { openFollower } from "./follower.ts";
 import { leaseKeeper, nextEndAt, recordForLeases, type UnsettledPeriod } from "./leases/lease.ts";
 import { otherLeasesKeeper } from "./leases/others.ts";
 import { leaseRoll, type ReadLease, type Roll } from "./leases/roll.ts";
-import { openLoanWatch } from "./loanWatch.ts";
+import { marketKeeper } from "./markets.ts";
 import { openRecorder } from "./meters.ts";
 import { recordForObservations } from "./observe.ts";
 import { outageGrace } from "./outage.ts";
@@ -45,13 +44,10 @@ import { tokenFailures } from "./tokens.ts";
 import { valueKeeper } from "./values.ts";
 import { facilityWarden } from "./warden.ts";
 
-/** The keeper pays no gas to move less than 1 / `DUST_PARTS` of a dollar for somebody else. */
-const DUST_PARTS = 10n;
-
 /**
  * Does what anyone may do and somebody must: records Final meters, settles leases, sold hours and power, collects
  * the income, runs payment dates, observes the lots' meters, and appraises the lots again before their value expires.
- * Last, it updates the telemetry feed.
+ * It then sweeps income and pays out loans in the lending markets. Last, it updates the telemetry feed.
  */
 export interface Keeper {
   /** Does all that is due at a chain time. Returns what it did and what has to wait. A second run does nothing. */
@@ -68,8 +64,6 @@ export interface KeeperOptions {
    * state, and reports the rest as waiting.
    */
   readonly searchesApart?: boolean;
-  /** The account whose money pays for liquidations. The keeper looks after the markets only if it is given. */
-  readonly capital?: string;
   /** If set, the keeper also shows breaches, cures and defaults, puts lots up for sale and closes facilities. */
   readonly isWarden?: boolean;
   /**
@@ -86,15 +80,12 @@ export interface KeeperOptions {
   readonly onFailure?: (subject: string, error: unknown) => void;
   /** Called as soon as an action is done. A turn can last for hours. */
   readonly onAction?: (action: KeeperAction, nowAt: bigint) => void;
-  /** Called for an alert about a loan that is found in the middle of a turn. The turn's result has it too, if it lasts. */
-  readonly onAlert?: (wait: Wait, nowAt: bigint) => void;
 }
 
 export function startKeeper(contracts: Contracts, deployment: Deployment, options: KeeperOptions = {}): Keeper {
   const { leases } = contracts;
-  const { isDryRun = false, capital, dayErrandCount = DAY_ERRAND_COUNT, onFailure } = options;
+  const { isDryRun = false, dayErrandCount = DAY_ERRAND_COUNT, onFailure } = options;
   const follower = openFollower(leases.runner!.provider!, deployment, options.searchesApart);
-  const keepMarkets = capital === undefined ? undefined : marketKeeper(contracts, deployment, capital, follower);
   const pledgedTo = pledgedLots(contracts);
   const recorder = openRecorder(contracts);
   let decimalCount: bigint | undefined;
@@ -118,6 +109,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
     return older.get(address)!;
   };
   const parts = { recorder, dustAssets, pledgedTo };
+  const keepMarkets = marketKeeper(contracts, deployment, parts, follower);
   const reportCalls = openCallReports(contracts, follower);
   const openWarden = () =>
     facilityWarden(contracts, { ...parts, reportCalls, prepare: (address, turn) => catchUp(address, turn) });
@@ -259,7 +251,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
         held.clear();
       }
       const actions: KeeperAction[] = [];
-      const waiting = new Map<string, Wait>(); // by text: several borrowers may wait for one price
+      const waiting = new Map<string, Wait>(); // by text, so that each is said once
       const heldUntilAt = outageGrace(leases.runner!.provider!, deployment.chainId);
       const act: Act = async (action, sending, isUrgent = false) => {
         if (follower.isSearching() && isIrreversible(action)) {
@@ -276,7 +268,6 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
         if (!isDryRun) await (isUrgent ? sending() : sendUnlessResting(action, sending, nowAt));
         actions.push(action);
         options.onAction?.(action, nowAt);
-        if (!isDryRun && !isAtMarkets) await watchLoans();
       };
       const defer = (wait: Wait) => void waiting.set(waitText(wait), wait);
       const isolate: Isolate = async (subject, keep) => {
@@ -292,15 +283,6 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
         }
       };
       const turn: Turn = { nowAt, isDryRun, actions, act, isolate, defer };
-      // A price can be void between an observation and its appraisal, so an early look reports only its alerts.
-      const alert = (wait: Wait) => (isAlert(wait.cause) ? options.onAlert?.(wait, nowAt) : undefined);
-      const watchLoans = openLoanWatch(async () => {
-        if (keepMarkets === undefined) return;
-        // After a start, the borrowers are not known yet. If this search fails, the one after the turn reports that.
-        follower.search().catch(() => undefined);
-        await isolate("markets", () => keepMarkets({ ...turn, defer: alert }));
-      });
-      let isAtMarkets = false;
       await isolate("currencies", () => keepCurrencies(turn));
       const roll = await readRoll(turn);
       const rents = await settleFinanced(roll, turn);
@@ -328,11 +310,8 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
       // Rent and other income that no payment date waits for.
       for (const { rent, cause } of [...rents.waiting.values()].flat()) defer({ rent, cause });
       for (const { subject, cause } of incomes) defer({ subject, cause });
-      if (keepMarkets !== undefined) {
-        isAtMarkets = true;
-        await isolate("markets", () => keepMarkets(turn));
-        isAtMarkets = false;
-      }
+      // A sweep needs the payment dates of this turn, and the payment of a loan its appraisal.
+      await isolate("markets", () => keepMarkets(turn));
       await keepOtherLeases(roll, turn);
       // No error of the feed may lose the turn's result, which has the alerts.
       await isolate("telemetry feed", () => keepFeed(turn)).catch((error: unknown) => {
@@ -340,7 +319,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
         onFailure("telemetry feed", error);
       });
       if (follower.isSearching())
-        defer({ subject: "sold hours, slashes, covers, disputes, loans and defaults", cause: { kind: "Searching" } });
+        defer({ subject: "sold hours, slashes, disputes, loans and defaults", cause: { kind: "Searching" } });
       return { actions, waiting: [...waiting.values()] };
     },
   };

@@ -15,15 +15,15 @@ import { Postponed, type KeeperAction, type Sending } from "./action.ts";
 
 const FIRST_REST_SEC = 60n;
 const REST_FACTOR = 4n;
-/** A payment date waits days for a settlement. Other calls, such as a liquidation, rest for an hour at most. */
+/** A payment date waits days for a settlement. Other calls rest for an hour at most. */
 const SETTLE_REST_SEC = 23n * HOUR_SEC;
 /** So many doublings take the smallest gas limit to the cap. */
 const DOUBLING_COUNT = 6;
 /** A call that was not tried for this long has been sent by somebody else. */
 const KEPT_SEC = 45n * DAY_SEC;
 
-/** Anybody can make these calls due again by paying in a small sum. */
-const PROVOKED: readonly KeeperAction["verb"][] = ["collect", "sync", "pay", "claim"];
+/** Anybody can make these calls due again by paying in a small sum, or by a small loan. */
+const PROVOKED: readonly KeeperAction["verb"][] = ["collect", "sync", "pay", "claim", "sweep", "payOut"];
 /** After so many attempts in a UTC day, such a call is sent only once an hour. */
 const DAY_COUNT = 12;
 

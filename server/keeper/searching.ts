@@ -4,7 +4,7 @@ import type { KeeperAction } from "./action.ts";
 import { PENALTIES } from "./outage.ts";
 
 // What the keeper holds back while it searches the history. Until that ends, it brings a facility no money from sold
-// hours, slashed bonds and covers, so nobody may suffer for good from the lack of that money.
+// hours and slashed bonds, so nobody may suffer for good from the lack of that money.
 
 /** The market lets a payment date wait for eleven days, and no longer says what is unsettled for an older date. */
 const AWAITED_SEC = 10n * DAY_SEC;

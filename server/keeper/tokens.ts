@@ -25,10 +25,3 @@ export async function frozenPayee(contracts: Contracts, token: string, payee: st
   const { blocklisted = [], refusedRoles } = await readTokenStatus(providerOf(contracts), token, [payee]);
   return blocklisted.length > 0 && !refusedRoles.includes("recipient") ? { kind: "PayeeBlocklisted" } : undefined;
 }
-
-/** Why an account cannot use a token now. */
-export async function stoppedPayer(contracts: Contracts, token: string, account: string): Promise<Cause | undefined> {
-  const { isPaused, blocklisted = [] } = await readTokenStatus(providerOf(contracts), token, [account]);
-  if (isPaused) return { kind: "Refused", code: "Token_Paused" };
-  return blocklisted.length > 0 ? { kind: "Refused", code: "Token_Blocklisted" } : undefined;
-}

@@ -20,11 +20,8 @@ export type DateCause =
   | { readonly kind: "NotPaying"; readonly state: (typeof FACILITY_STATES)[number] }
   | { readonly kind: "DateToCome"; readonly untilAt: bigint };
 
-/** Why an appraisal or a liquidation waits. */
-type CapitalCause =
-  | { readonly kind: "InputOld" | "InvoiceOpen"; readonly untilAt: bigint }
-  | { readonly kind: "LotDark"; readonly lotIds: readonly bigint[] }
-  | { readonly kind: "TooDear" | "NearLimit" | "MayNotHold" | "NoMoney" };
+/** Why an appraisal or the payment of a loan waits. */
+type CapitalCause = { readonly kind: "InputOld" | "InvoiceOpen" | "LoanHeld" | "LotsDown"; readonly untilAt: bigint };
 
 /** Why the keeper's work in the compute market waits. */
 type MarketCause =
@@ -63,19 +60,7 @@ export type Cause = RentCause | DateCause | CapitalCause | MarketCause | KeeperC
 
 /** Whether somebody loses money unless a person acts. */
 export function isAlert({ kind }: Cause): boolean {
-  return [
-    "RentStalled",
-    "PriceHeld",
-    "SilenceAhead",
-    "TooDear",
-    "NearLimit",
-    "LotDark",
-    "MayNotHold",
-    "NoMoney",
-    "AuctionEnding",
-    "CallToCancel",
-    "CallStock",
-  ].includes(kind);
+  return ["RentStalled", "PriceHeld", "SilenceAhead", "AuctionEnding", "CallToCancel", "CallStock"].includes(kind);
 }
 
 /** Something that waits, and the reason. */
@@ -111,6 +96,17 @@ const TOKEN_STOPS = [
   },
 ];
 
+/** Why held money is not paid out. */
+const LOAN_STOPS: Readonly<Record<string, string>> = {
+  ClassPrice_Blocklisted:
+    "its shares have no price, because the token's issuer has blocklisted the facility or the lease contract",
+  ClassPrice_NoLoans: "its facility is not performing, or has no lot",
+  Market_BorrowingPaused: "the guardian has paused borrowing in its market",
+  Market_MayNotSend: "the borrower may not send its shares now",
+  Market_Unhealthy: "the debt is above 60 % of the shares' lending price",
+  Market_WindingUp: "its market winds up",
+};
+
 /** The wait as one line of text: the subject, then the reason. */
 export function waitText({ payment, rent, subject, cause }: Wait): string {
   return [
@@ -138,9 +134,7 @@ function causeText(cause: Cause): string {
     case "HoursNotSettled":
       return `days that were sold on the compute market are not settled yet; anyone can settle them, and the payment date waits until ${minuteText(cause.untilAt)}`;
     case "Refused":
-      if (cause.code === "ClassPrice_Blocklisted")
-        return `its shares have no price, because the token's issuer has blocklisted the facility or the lease contract; liquidations go on when the issuer lifts that (${cause.code})`;
-      return `${TOKEN_STOPS.find(({ code }) => code === cause.code)?.text ?? "a contract refuses it"} (${cause.code})`;
+      return `${TOKEN_STOPS.find(({ code }) => code === cause.code)?.text ?? LOAN_STOPS[cause.code] ?? "a contract refuses it"} (${cause.code})`;
     case "NotPaying":
       return `the facility makes no payments in the state ${cause.state}`;
     case "DateToCome":
@@ -151,16 +145,10 @@ function causeText(cause: Cause): string {
         : `the value cannot be renewed: its oldest input is valid only until ${utcText(cause.untilAt)}, and a newer one is needed`;
     case "InvoiceOpen":
       return `it expires at ${minuteText(cause.untilAt)}, when an open invoice is due; it is renewed after the payment or that time`;
-    case "TooDear":
-      return "buying the collateral would cost more than it is worth";
-    case "NearLimit":
-      return "the loan is flagged, but the keeper bids only when it is 2 % above its limit";
-    case "LotDark":
-      return `the keeper buys no shares while a lot's working share is below 100 % or the newest report does not show it running (${lotsText(cause.lotIds)}), because their price may hide a loss; tell the bidder, who should ask the operator first`;
-    case "MayNotHold":
-      return "the keeper's account is not allowed to hold the collateral; tell the bidder, or have it approved";
-    case "NoMoney":
-      return "the keeper's account has too little money to repay the loan; tell the bidder, or fund it";
+    case "LoanHeld":
+      return `its money is held until final reports show that the GPUs worked after the loan, which is at ${minuteText(cause.untilAt)} at the earliest`;
+    case "LotsDown":
+      return `no final report since the loan shows 90 % of the pledged GPUs available; unless one does by ${minuteText(cause.untilAt)}, the held money repays the debt`;
     case "DayIndexNotFixed":
       return `its refunds need the compute rate of the day, which is not set yet; without one, the week before counts from ${minuteText(cause.untilAt)}`;
     case "NotBacked":

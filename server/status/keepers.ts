@@ -74,7 +74,7 @@ function judgeKeeper(
     return {
       state: "fail",
       text: `${name} does not answer the API, so invoices, payments and deadlines may be waiting`,
-      consequence: "Prices also go stale without a keeper, which stops loans and liquidations",
+      consequence: "Without a keeper no loan is paid out or repaid from its income, and prices go stale",
       remedy: "The platform starts `rackbond keeper`, or checks that RACKBOND_KEEPER_URL leads to its port",
       watch: { key: `${index}/silent`, unknown: [answer] },
     };

@@ -122,19 +122,7 @@ export async function openDealLot(folder: string, provider: JsonRpcProvider, sta
 /** Writes a deal that begins on a day, and returns the command that creates its facility. */
 export function facilityArgs(folder: string, startOn: string): string[] {
   writeFileSync(join(folder, "deal.json"), JSON.stringify(moveDeal(startOn)));
-  return [
-    "facility",
-    "--deal",
-    "deal.json",
-    "--sponsor",
-    AUDITOR,
-    "--payees",
-    `${AUDITOR},${AUDITOR}`,
-    "--lots",
-    "1",
-    "--add-classes",
-    "A",
-  ];
+  return ["facility", "--deal", "deal.json", "--sponsor", AUDITOR, "--payees", `${AUDITOR},${AUDITOR}`, "--lots", "1"];
 }
 
 /**

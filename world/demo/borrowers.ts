@@ -1,6 +1,6 @@
 import type { Wallet } from "ethers";
 
-import { owedAssets, PRICE_SCALE } from "../../server/model/market.ts";
+import { PRICE_SCALE } from "../../server/model/market.ts";
 import { min } from "../../server/protocol/bigints.ts";
 import { answerOrRefusal, send } from "../../server/protocol/contracts.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
@@ -10,24 +10,40 @@ import { fund } from "../seed.ts";
 import type { Scene } from "./scene.ts";
 import { enrolTrader } from "./traders.ts";
 
-// The simulated users of the lending market. Borrowers keep loans open, and the lender leaves only as much in the
-// market as all loans need. On an older deployment the borrowers only repay.
+// The simulated users of the lending market. The income of the borrowers' shares repays their loans, and they then
+// borrow again. The lender leaves only as much in the market as all loans need. On an older deployment the borrowers
+// only repay.
 
-/** Each borrower's debt as a part of its collateral's value. */
-const LOAN_BPS = [4_500n, 5_500n];
+/** Each borrower's loan as a part of its shares' lending price. */
+const LOAN_BPS = [3_500n, 4_500n];
 /** The utilization above which the rate rises steeply. */
 const KINK_BPS = 9_000n;
 /** A borrower gets one part in so many of the first investor's shares. */
 const HOLDING_PARTS = 8n;
-/** A loan, and the market's money, may be off by one part in so many until somebody acts. */
-const [LOAN_PARTS, SUPPLY_PARTS] = [20n, 500n];
+/** The market's money may be off by one part in so many until the lender acts. */
+const SUPPLY_PARTS = 500n;
 
-/** The borrowers bring their loans to their size, and the lender its supply. Nobody borrows without a price. */
+/** Borrowers without debt take a loan, and the lender brings its supply to size. Both need a price. */
 export async function borrowAndLend(scene: Scene): Promise<void> {
+  if (!scene.takesNewBusiness) {
+    await sweepOlderLoans(scene);
+    return;
+  }
   const price = await answerOrRefusal(scene.as(scene.cast.lender).classPrice(marketOf(scene).oracle).price());
-  if (!(price instanceof Refusal))
-    for (const [place, wallet] of scene.cast.borrowers.entries()) await keepLoan(scene, wallet, place, price);
-  if (scene.takesNewBusiness) await keepSupply(scene, 0n);
+  if (price instanceof Refusal) return;
+  for (const [place, wallet] of scene.cast.borrowers.entries()) await keepLoan(scene, wallet, place, price);
+  await keepSupply(scene, 0n);
+}
+
+/** No keeper does this on an older deployment. */
+async function sweepOlderLoans(scene: Scene): Promise<void> {
+  const market = marketOf(scene);
+  for (const wallet of scene.cast.borrowers) {
+    const { markets } = scene.as(wallet);
+    if ((await markets.position(market.id, wallet.address)).borrowShares === 0n) continue;
+    if ((await markets.claimableIncome(market, wallet.address)) > 0n)
+      await send(markets.repayFromIncome(market, wallet.address));
+  }
 }
 
 function marketOf({ deployment }: Scene) {
@@ -39,7 +55,7 @@ async function keepLoan(scene: Scene, wallet: Wallet, place: number, price: bigi
   const { address } = wallet;
   const { markets } = scene.as(wallet);
   let position = await markets.position(market.id, address);
-  if (position.collateralShares === 0n && scene.takesNewBusiness) {
+  if (position.collateralShares === 0n) {
     await enrolTrader(scene, wallet, `Simulated Borrower ${place + 1}`, scene.addresses.markets);
     const holder = scene.cast.investors[0]!;
     const token = scene.as(holder).classToken(market.collateralToken);
@@ -49,12 +65,13 @@ async function keepLoan(scene: Scene, wallet: Wallet, place: number, price: bigi
     await send(markets.supplyCollateral(market, await token.balanceOf(address), address, "0x"));
     position = await markets.position(market.id, address);
   }
-  const wantedAssets = (position.collateralShares * price * LOAN_BPS[place]!) / (PRICE_SCALE * BPS);
-  const moreAssets = wantedAssets - owedAssets(await markets.market(market.id), position.borrowShares);
-  if (moreAssets > wantedAssets / LOAN_PARTS && scene.takesNewBusiness) {
-    await keepSupply(scene, moreAssets);
-    await send(markets.borrow(market, moreAssets, 0n, address, address));
-  } else if (-moreAssets > wantedAssets / LOAN_PARTS) await send(markets.repay(market, -moreAssets, 0n, address, "0x"));
+  if (position.borrowShares > 0n || (await markets.isBorrowingPaused(market.id))) return;
+  // Income that was left over would repay the new loan at once.
+  if ((await markets.claimableIncome(market, address)) > 0n) await send(markets.claimIncome(market, address, address));
+  const assets = (position.collateralShares * price * LOAN_BPS[place]!) / (PRICE_SCALE * BPS);
+  if (assets === 0n) return;
+  await keepSupply(scene, assets);
+  await send(markets.borrow(market, assets, 0n, address, address));
 }
 
 /** Without loans the lender takes all out. */

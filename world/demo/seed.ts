@@ -60,7 +60,7 @@ export async function seedDemo(options: SeedOptions): Promise<Place[]> {
     );
     const prices = [];
     for (const index of classTokens.keys())
-      prices.push(await openPrice(cast.admin.connect(provider), addresses, facility, index));
+      prices.push(await openPrice(cast.admin.connect(provider), addresses, facility, index, options.priceCode));
     return { address: facility, classTokens, prices, markets: [] };
   };
   const subscribe = async ({ address }: Place, wallet: Wallet, classIndex: number, assets: bigint) => {

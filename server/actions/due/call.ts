@@ -2,7 +2,9 @@ import type { BaseContractMethod, ContractTransactionResponse } from "ethers";
 
 import type { FacilityInterface } from "../../../types/facility/Facility.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
+import type { Filing } from "../../protocol/telemetry/report.ts";
 import type { Wait } from "../../protocol/waits.ts";
+import type { MarketPlace } from "../lending/marketNow.ts";
 
 // This folder decides which permissionless calls are due; duties.ts lists them. The keeper, the exit and the
 // simulations each pass a `Caller`, which sends the calls in its own way.
@@ -10,11 +12,13 @@ import type { Wait } from "../../protocol/waits.ts";
 /** `declareVacant` may be called only where `contracts.released` is set. */
 export type FacilityFunction = Parameters<FacilityInterface["getFunction"]>[0] | "declareVacant";
 
+type LendingVerb = "record" | "showAlive" | "payOut" | "takeBack" | "sweep" | "windUp";
+
 export interface DueCall {
   readonly method: BaseContractMethod<unknown[], unknown, ContractTransactionResponse>;
   readonly args: readonly unknown[];
   /** The verb and the subject make the line in the keeper's log. */
-  readonly verb: FacilityFunction | "pay" | "default" | "refund" | "endPurchase";
+  readonly verb: FacilityFunction | "pay" | "default" | "refund" | "endPurchase" | LendingVerb;
   readonly subject: string;
   /** What the call does, for a person who is asked to sign it. */
   readonly text: string;
@@ -29,6 +33,9 @@ export interface DueCall {
 
 /** What an attempt returns if its call is due, but has failed or was put off. */
 export const FAILED = "Failed";
+
+/** The keeper pays no gas to move less than 1 / `DUST_PARTS` of a dollar for somebody else. */
+export const DUST_PARTS = 10n;
 
 export interface Caller {
   readonly contracts: Contracts;
@@ -64,6 +71,17 @@ export interface Watched {
     /** Whether too few of a lot's GPUs may have reported in the week up to a midnight. */
     readonly mayBeLow: (lotId: bigint, dayAt: bigint, minCoverageBps: bigint) => Promise<boolean>;
   };
+}
+
+/** A lending market, with the facts that each caller finds in its own way. */
+export interface WatchedMarket extends MarketPlace {
+  /** The facility whose shares it lends against, and its pledged lots, ascending. */
+  readonly facility: string;
+  readonly lotIds: () => Promise<readonly bigint[]>;
+  /** Finds a report, if the caller can do that faster than `filingAt`. */
+  readonly filingOf?: (epoch: bigint) => Promise<Filing>;
+  /** A caller that comes back keeps this, so that the same reports are not searched again. */
+  readonly memory?: { fruitlessSearch?: string };
 }
 
 /** What a duty of a facility works with. */

@@ -127,7 +127,6 @@ async function run(options: Options): Promise<void> {
       isDryRun,
       searchesApart: !isDryRun,
       isWarden: options.covenants,
-      capital: key.address,
       dayErrandCount,
       feedLotIds: options.feedLots,
       onFailure,
@@ -135,7 +134,6 @@ async function run(options: Options): Promise<void> {
         health.noteProgress();
         print(`${isDryRun ? "would " : ""}${verb} ${subject}`, { dryRun: isDryRun, at, verb, subject });
       },
-      onAlert: printWait,
     });
     const turn = async () => {
       const { failureCount } = health.figures();
