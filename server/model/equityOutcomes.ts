@@ -123,7 +123,10 @@ export function netOptionAssets(lease: Letting, nowAt: bigint): bigint {
 }
 
 export function paidToEquity(facility: model.Facility): bigint {
-  const { interestPaidAssets, principalPaidAssets } = model.residualOf(facility);
+  return sumPaid(model.residualOf(facility));
+}
+
+function sumPaid({ interestPaidAssets, principalPaidAssets }: model.Facility["classes"][number]): bigint {
   return interestPaidAssets + principalPaidAssets;
 }
 
@@ -134,6 +137,8 @@ export interface RunOff {
   readonly salesAt: Map<string, bigint>;
   /** What the equity has got on the way. */
   payments: EquityOutcome["payments"];
+  /** What the first tranche has got on the way. */
+  seniorPayments: EquityOutcome["payments"];
   /** The rent that no date has used. */
   coming: readonly (Income & { readonly lotId: string })[];
   /** The end of the latest period whose rent a date has used. */
@@ -162,6 +167,7 @@ export function openRunOff(
     lots,
     salesAt: new Map(),
     payments: [],
+    seniorPayments: [],
     coming: lots.flatMap(({ lotId, rents }) => rents.map((rent) => ({ ...rent, lotId }))),
     usedUntilAt: 0n,
     nowAt,
@@ -177,6 +183,7 @@ export function openRunOff(
 export function runDate(run: RunOff): void {
   const { facility, lots, salesAt } = run;
   const dueAt = model.paymentAt(facility, facility.nextIndex);
+  const seniorBeforeAssets = sumPaid(facility.classes[0]!);
   const [runAt, laterAt] = [max(run.nowAt, dueAt), (model.dayOf(model.cutOffAt(facility)) + 1n) * DAY_SEC];
   const isAccelerated = (run.accelerationAt ?? runAt + 1n) <= runAt && accelerate(facility, runAt - 1n, undefined);
   if (isAccelerated || declaresDefault(facility, runAt - 1n)) run.forcedAt = runAt + SALE_SEC;
@@ -214,6 +221,9 @@ export function runDate(run: RunOff): void {
   const assets = paidToEquity(facility) - run.paidAssets;
   if (assets > 0n) run.payments = [...run.payments, { dueAt: String(runAt), assets: String(assets) }];
   run.paidAssets += assets;
+  const seniorAssets = sumPaid(facility.classes[0]!) - seniorBeforeAssets;
+  if (seniorAssets > 0n)
+    run.seniorPayments = [...run.seniorPayments, { dueAt: String(runAt), assets: String(seniorAssets) }];
   run.nowAt = runAt;
 }
 

@@ -25,7 +25,9 @@ export interface LeavableLot extends LotAhead {
   readonly assumedAssets?: bigint;
 }
 
-type Forecast = Required<Pick<EquityOutcomes, "outcomes" | "defaultLossAssets" | "stops" | "course" | "forcedSale">>;
+type Forecast = Required<
+  Pick<EquityOutcomes, "outcomes" | "defaultLossAssets" | "stops" | "course" | "forcedSale" | "seniorPayments">
+>;
 
 const STOPS_AT_ONCE = ["Default", "Downturn"] as const;
 
@@ -58,6 +60,11 @@ export function forecastOf(
     defaultLossAssets: runOff(runs.Default).classLossAssets,
     stops,
     course,
+    seniorPayments: {
+      Base: listSeniorPayments(runs.Base),
+      Default: listSeniorPayments(runs.Default),
+      Downturn: listSeniorPayments(runs.Downturn),
+    },
     forcedSale: {
       soldAt: String(soldAt),
       lots: lots.map((lot) => ({
@@ -91,6 +98,11 @@ function stopOf(scenario: Stop["scenario"], run: RunOff, isLoan: boolean): Stop 
     feeAssets: "0",
     sale: run.sale ? { ...run.sale, soldAt: String(run.sale.soldAt), assets: String(run.sale.assets) } : null,
   };
+}
+
+function listSeniorPayments(run: RunOff): EquityOutcome["payments"] {
+  runOff(run);
+  return run.seniorPayments;
 }
 
 function bookOf({ bookAt }: LotAhead, timeAt: bigint): bigint {

@@ -10,8 +10,8 @@ import {
   U64,
   UnixTime,
   Wad,
+  oneOf,
   orNull,
-  queryChoice,
   strict,
 } from "../protocol/schemaTypes.ts";
 
@@ -32,6 +32,10 @@ export const MarketsQuerySchema = Type.Object(
   strict,
 );
 
+const amount = (description: string) => Type.String({ ...Amount, description });
+const scaled = (what: string) =>
+  Type.String({ pattern: "^[0-9]+$", description: `${what}, in loan units per collateral unit, times 10^36` });
+
 export const MarketSchema = Type.Object(
   {
     id: Hash,
@@ -43,18 +47,26 @@ export const MarketSchema = Type.Object(
     classIndex: orNull(Count),
     symbol: Type.String({ description: "symbol of the collateral" }),
     createdAt: UnixTime,
-    totalSupplyAssets: Amount,
+    totalSupplyAssets: amount("the books, in which every debt counts in full; the value is `worthAssets`"),
     totalSupplyShares: Amount,
     totalBorrowAssets: Amount,
     totalBorrowShares: Amount,
     totalCollateralShares: Amount,
+    cashAssets: amount("what depositors can withdraw now, or in a wind-up collect"),
+    heldAssets: amount("borrowed, and not paid out yet"),
+    collectedAssets: amount("what depositors have collected in a wind-up"),
+    backedAssets: orNull(amount("the debt that posted shares, their income and held money cover; null if not known")),
+    worthAssets: orNull(amount("the value of all deposits: `cashAssets` and `backedAssets`; null if not known")),
     lastUpdateAt: UnixTime,
     utilizationBps: Bps,
     borrowRateBps: Type.Integer({ minimum: 0, description: "interest that borrowers pay, per year, compounded" }),
-    supplyRateBps: Type.Integer({
-      minimum: 0,
-      description: "interest that lenders earn after the fee, per year, compounded",
-    }),
+    supplyRateBps: orNull(
+      Type.Integer({
+        minimum: 0,
+        description:
+          "interest that lenders earn after the fee, per year, compounded; null in a wind-up, and unless the debt is known to be backed",
+      }),
+    ),
     rateAtTargetBps: orNull(
       Type.Integer({
         minimum: 0,
@@ -64,21 +76,19 @@ export const MarketSchema = Type.Object(
     ),
     feeBps: Bps,
     isBorrowingPaused: Type.Boolean(),
-    paysIncome: Type.Boolean({ description: "true if the borrower gets the income of the collateral" }),
-    priceScaled: orNull(
-      Type.String({
-        pattern: "^[0-9]+$",
-        description: "loan units per collateral unit, times 10^36; null if there is no usable price",
-      }),
+    isWindingUp: Type.Boolean({ description: "deposits, loans and withdrawals have ended, and depositors collect" }),
+    isOlder: Type.Boolean({
+      description: "its contracts are of 0.10.0 or earlier: they hold no money, and anyone can liquidate a loan",
+    }),
+    aliveAt: orNull(
+      Type.String({ ...UnixTime, description: "start of the newest period in which the GPUs were shown to work" }),
     ),
-    fullBonusWad: Wad,
+    paysIncome: Type.Boolean({ description: "false only for an older market whose collateral has no income" }),
+    priceScaled: orNull(scaled("the price that limits loans, or null if there is no usable one")),
+    sharePriceScaled: orNull(scaled("the value of the collateral, or null if it is not known")),
     supplierCount: Count,
     borrowerCount: Count,
-    badDebtAssets: Amount,
-    takesBids: Type.Boolean({
-      description:
-        "false on contracts from before version 0.3.0, where a forced price falls with time, also while nobody can buy",
-    }),
+    badDebtAssets: amount("what liquidations wrote off; only in an older market"),
     isInDeployment: Type.Boolean({
       description: "false if the deployment file lacks the market; its creator may then control its price source",
     }),
@@ -92,19 +102,87 @@ export const MarketSchema = Type.Object(
   strict,
 );
 
-const scaled = (what: string) =>
-  Type.String({ pattern: "^[0-9]+$", description: `${what}, in loan units per collateral unit, times 10^36` });
+/** What becomes of held money now: it can be paid out, it repays the debt, or it waits for one of the other causes. */
+export const HOLD_STATES = [
+  "Payable",
+  "Expired",
+  "WindingUp",
+  "Paused",
+  "NotShownAlive",
+  "NoPrice",
+  "OverLimit",
+] as const;
 
-const SaleSchema = Type.Object(
+const HeldSchema = Type.Object(
   {
-    askedScaled: scaled("asked price"),
-    paidScaled: scaled("asked price less the bonus, which a liquidator pays"),
-    leftStepCount: Type.Integer({ minimum: 0, description: "steps that take the asked price to the exit price" }),
-    nextStepAt: orNull(UnixTime),
-    borrowBlockNumber: U64,
-    borrowLogIndex: Type.Integer({ minimum: 0, description: "with the block: a Borrow event that names the borrower" }),
+    assets: Amount,
+    borrowedAt: Type.String({ ...UnixTime, description: "the time of the newest loan" }),
+    untilAt: Type.String({ ...UnixTime, description: "after this time the money repays the debt" }),
+    isShownAlive: Type.Boolean({ description: "the GPUs were shown to work after the newest loan" }),
+    state: oneOf(HOLD_STATES),
   },
-  { ...strict, description: "the offer of the collateral; only for an unhealthy position in a market that takes bids" },
+  { ...strict, description: "borrowed money that is not paid out yet" },
+);
+
+const CourseSchema = Type.Object(
+  {
+    repaidAt: orNull(
+      Type.String({ ...UnixTime, description: "when the income will have repaid it; null if it never does" }),
+    ),
+    interestAssets: amount("interest from now until then, or until the shares' last payment"),
+    leftAssets: amount("the debt after the shares' last payment"),
+    dates: Type.Array(
+      Type.Object(
+        { dueAt: UnixTime, paidAssets: Amount, interestAssets: Amount, repaidAssets: Amount, owedAssets: Amount },
+        strict,
+      ),
+    ),
+  },
+  {
+    ...strict,
+    description: "the loan in the facility's base case, at today's rate, with a sweep on each payment date",
+  },
+);
+
+const Repayments = Type.Array(Type.Object({ dueAt: UnixTime, assets: Amount }, strict));
+
+const LossSchema = Type.Object(
+  {
+    lostAssets: amount("the part of today's claim that is never paid"),
+    lostBps: Bps,
+    atLimitBps: orNull(
+      Type.Integer({ ...Bps, description: "the loss on a new loan at the limit; null without a price" }),
+    ),
+  },
+  strict,
+);
+
+const OutlookSchema = Type.Object(
+  {
+    dates: Type.Array(Repayments.items, {
+      description: "when lent money comes back in the base case, with interest, if nobody borrows again",
+    }),
+    expectedAssets: amount("the sum of `dates`"),
+    repaidAt: orNull(Type.String({ ...UnixTime, description: "when all is back; null if a part never is" })),
+    losses: Type.Object({ Default: LossSchema, Downturn: LossSchema }, strict),
+  },
+  { ...strict, description: "what becomes of the money that cannot be taken now" },
+);
+
+/** What a market's loans are expected to repay. Both parts are null where that is not known, and in an older market. */
+export const MarketOutlookSchema = Type.Object(
+  {
+    marketId: Hash,
+    asOfAt: UnixTime,
+    forecast: orNull(
+      Type.Object(
+        { trancheShares: Amount, Base: Repayments, Default: Repayments, Downturn: Repayments },
+        { ...strict, description: "what all shares of the tranche still get in each scenario" },
+      ),
+    ),
+    outlook: orNull(OutlookSchema),
+  },
+  strict,
 );
 
 /** A position in a market. Only the account itself and auditors see whose it is. */
@@ -117,34 +195,29 @@ export const PositionSchema = Type.Object(
     }),
     account: orNull(Address),
     supplyShares: Amount,
-    supplyAssets: Amount,
+    supplyAssets: orNull(amount("the deposit's value, without debt that nothing backs; null if it is not known")),
+    claimAssets: amount("what the deposit would still get if every debt were paid"),
+    cashAssets: amount("what the deposit can withdraw now, or in a wind-up collect"),
+    collectedAssets: Amount,
     borrowShares: Amount,
     borrowAssets: Amount,
     collateralShares: Amount,
-    collateralAssets: orNull(Amount),
-    maxBorrowAssets: orNull(Amount),
-    healthWad: orNull(
-      Type.String({
-        pattern: "^[0-9]+$",
-        description: "divide by 10^18: a position below 1 can be liquidated; null without debt or without a price",
-      }),
-    ),
+    collateralAssets: orNull(amount("the value of the posted shares")),
+    maxBorrowAssets: orNull(amount("the limit of the whole debt for a new loan")),
     incomeAssets: Amount,
-    flaggedAt: orNull(UnixTime),
-    liquidationBonusWad: Wad,
-    sale: Type.Optional(SaleSchema),
+    held: orNull(HeldSchema),
   },
+  strict,
+);
+
+/** An account's own position. `course` is null without debt, `outlook` without a deposit, and both if they are not known. */
+export const AccountPositionSchema = Type.Object(
+  { ...PositionSchema.properties, course: orNull(CourseSchema), outlook: orNull(OutlookSchema) },
   strict,
 );
 
 /** A page of positions, in the order in which they were opened. */
 export const PositionsQuerySchema = Type.Object({ limit: PageLimit, after: Type.Optional(U64) }, strict);
-
-/** A page of one market's positions. `only=forSale` leaves out those without a `sale`. */
-export const MarketPositionsQuerySchema = Type.Object(
-  { ...PositionsQuerySchema.properties, only: Type.Optional(queryChoice(["forSale"])) },
-  strict,
-);
 
 /** A market's totals after an accrual of interest, and the rate for the time before it. */
 export const MarketPointSchema = Type.Object(
@@ -160,7 +233,7 @@ export const MarketPointSchema = Type.Object(
   strict,
 );
 
-/** A liquidation. Only the borrower itself and auditors see who the borrower is. */
+/** A liquidation in an older market. Only the borrower itself and auditors see who the borrower is. */
 export const LiquidationSchema = Type.Object(
   {
     eventId: U64,
@@ -178,5 +251,8 @@ export const LiquidationSchema = Type.Object(
 
 export type Market = Static<typeof MarketSchema>;
 export type Position = Static<typeof PositionSchema>;
+export type AccountPosition = Static<typeof AccountPositionSchema>;
+export type MarketOutlook = Static<typeof MarketOutlookSchema>;
+export type HoldState = (typeof HOLD_STATES)[number];
 export type MarketPoint = Static<typeof MarketPointSchema>;
 export type Liquidation = Static<typeof LiquidationSchema>;

@@ -9,6 +9,8 @@ const Payments = Type.Array(Type.Object({ dueAt: UnixTime, assets: Amount }, str
   description: "to the whole residual class",
 });
 
+const SeniorPayments = Type.Array(Payments.items);
+
 const PayoffSchema = Type.Object(
   { payoffAt: UnixTime, state: oneOf(["Performing", "CashTrap", "EarlyAmortisation"] as const), payments: Payments },
   strict,
@@ -121,6 +123,12 @@ export const EquityOutcomesSchema = Type.Object(
       }),
     ),
     forcedSale: Type.Optional(ForcedSaleSchema),
+    seniorPayments: Type.Optional(
+      Type.Object(
+        { Base: SeniorPayments, Default: SeniorPayments, Downturn: SeniorPayments },
+        { ...strict, description: "what the whole first tranche still gets in each scenario; also for a loan" },
+      ),
+    ),
     payoffs: Type.Optional(
       Type.Array(PayoffSchema, {
         description:

@@ -3,7 +3,6 @@ import {
   LiquidationSchema,
   MarketParamsSchema,
   MarketPointSchema,
-  MarketPositionsQuerySchema,
   MarketSchema,
   MarketsQuerySchema,
   PositionSchema,
@@ -71,7 +70,7 @@ export function marketRoutes(app: Api, sources: Sources): void {
         summary: "Positions in a market, oldest first; only the account itself and auditors see whose they are",
         tags: ["markets"],
         params: MarketParamsSchema,
-        querystring: MarketPositionsQuerySchema,
+        querystring: PositionsQuerySchema,
         response: answers({ 200: pageSchemaOf(PositionSchema) }, 404),
       },
     },
@@ -79,7 +78,7 @@ export function marketRoutes(app: Api, sources: Sources): void {
       const after = givenNumber(query.after, "after");
       const page = await pageOf(
         query.limit,
-        async (limit) => known(await sources.positions(params.id as Hex, { limit, after }, query.only), params.id),
+        async (limit) => known(await sources.positions(params.id as Hex, { limit, after }), params.id),
         ({ positionIndex }) => String(positionIndex),
       );
       const masked = page.items.map((position) => {
