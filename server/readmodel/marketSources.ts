@@ -1,3 +1,5 @@
+import type { EquityOutcomes } from "../schemas/outcomes.ts";
+import { isOlderSystem } from "../protocol/released.ts";
 import type { OrderRecord, SignedOrder } from "../schemas/exchange.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import type { Contracts } from "../protocol/contracts.ts";
@@ -12,13 +14,14 @@ import { vaultsOf } from "../protocol/currencies.ts";
 import { demand } from "../protocol/refusal.ts";
 import { openBlocklistedMakers } from "./markets/blocklistedMakers.ts";
 import { marketBookOf, marketIds, type MarketBook } from "./markets/books.ts";
+import { describeOutlook, describeOwnPosition, findForecast } from "./markets/outlook.ts";
 import { classesOf, type ClassRow } from "./facility/deals.ts";
 import {
+  isOpen,
   liquidationsOf,
   marketNow,
   openPositions,
   pointsOf,
-  positionsForSale,
   shownMarket,
   shownPosition,
   type MarketNow,
@@ -70,7 +73,10 @@ const NONE: ReadonlySet<bigint> = new Set();
  * The queries on markets, exchange and prices. Events are read in one view. What only the contracts know is
  * asked for at that view's block.
  */
-export function tradingSources({ store, provider, deployment }: ChainOptions) {
+export function tradingSources(
+  { store, provider, deployment }: ChainOptions,
+  readOutcomes: (facility: string) => Promise<EquityOutcomes | undefined>,
+) {
   const view = viewsOf(store);
   const recent = openRecent(sharedHead(store.db));
   const contractsOf = (head: BlockRow): Contracts => contractsAfter(provider, deployment.addresses, head);
@@ -79,16 +85,34 @@ export function tradingSources({ store, provider, deployment }: ChainOptions) {
   const orderDomain = async (contracts: Contracts): Promise<Domain> =>
     (domain ??= domainOf(await contracts.exchange.eip712Domain()));
 
-  /** A market's books and the head at which they were read. */
-  const bookOf = (id: Hex) =>
-    view(async ({ db, head }) => ({ head, book: await marketBookOf(db, id), classes: await classesOf(db) }));
+  const readBook = ({ db }: View, id: Hex) => marketBookOf(db, id, isOlderSystem(deployment.addresses));
 
-  const nowOf = async (id: Hex): Promise<(MarketNow & { contracts: Contracts }) | undefined> => {
+  /** A market's books and the head at which they were read. */
+  const bookOf = (id: Hex) => view(async (now) => ({ head: now.head, book: await readBook(now, id) }));
+
+  const nowOf = async (id: Hex): Promise<MarketNow | undefined> => {
     const { head, book } = await bookOf(id);
-    if (book === undefined) return undefined;
-    const contracts = contractsOf(head);
-    return { ...(await marketNow(contracts, book, head.time)), contracts };
+    return book && (await marketNow(contractsOf(head), book, head.time));
   };
+
+  /** Null in an older market, whose borrowers can take the income out. */
+  const readForecast = async ({ book, contracts }: MarketNow) => {
+    if (book.isOlder) return null;
+    const { collateralToken } = book.params;
+    const tranche = (await view(({ db }) => classesOf(db))).get(collateralToken);
+    if (tranche?.classIndex !== 0) return null;
+    const [outcomes, shares] = await Promise.all([
+      readOutcomes(tranche.facility),
+      contracts.classToken(collateralToken).totalSupply(),
+    ]);
+    return findForecast(outcomes, shares);
+  };
+
+  const readOutlook = (id: Hex) =>
+    recent.of(keyOf("outlook", id), async () => {
+      const now = await nowOf(id);
+      return now && describeOutlook(now, await readForecast(now));
+    });
 
   const shownBooks = async (head: BlockRow, books: readonly MarketBook[], facts: MarketFacts) => {
     const contracts = contractsOf(head);
@@ -173,7 +197,7 @@ export function tradingSources({ store, provider, deployment }: ChainOptions) {
         const assets = Object.fromEntries(priced.map(([token, { asset }]) => [token, asset]));
         const loanTokens = deployment.addresses.currencies === undefined ? {} : assets;
         for (const id of await marketIds(now.db, page, collateralToken, loanTokens, isOwnOnly ? ownIds() : undefined)) {
-          const book = await marketBookOf(now.db, id);
+          const book = await readBook(now, id);
           if (book !== undefined) found.push(book);
         }
         return { head: now.head, books: found, facts: known };
@@ -183,39 +207,45 @@ export function tradingSources({ store, provider, deployment }: ChainOptions) {
 
     async market(id: Hex) {
       const { head, book, facts } = await view(async (now) => {
-        return { head: now.head, book: await marketBookOf(now.db, id), facts: await marketFacts(now) };
+        return { head: now.head, book: await readBook(now, id), facts: await marketFacts(now) };
       });
       return book === undefined ? undefined : (await shownBooks(head, [book], facts))[0];
     },
 
-    positions: (id: Hex, page: PageAfter<bigint>, only?: "forSale") =>
-      recent.of(keyOf("positions", id, page, only), async () => {
+    marketOutlook: readOutlook,
+
+    positions: (id: Hex, page: PageAfter<bigint>) =>
+      recent.of(keyOf("positions", id, page), async () => {
         const now = await nowOf(id);
-        if (now === undefined) return undefined;
-        const positions = only === undefined ? openPositions(now.book, page) : await positionsForSale(now, page);
-        return await Promise.all(positions.map((position) => shownPosition(now.contracts, now, position)));
+        return (
+          now && (await Promise.all(openPositions(now.book, page).map((position) => shownPosition(now, position))))
+        );
       }),
 
     /** All positions of an account, by market. */
     async accountPositions(account: string) {
-      const { head, books } = await view(async ({ db, head: at }) => {
+      const { head, books } = await view(async (now) => {
         const found: MarketBook[] = [];
-        for (const id of await marketIds(db, { limit: ALL })) {
-          const book = await marketBookOf(db, id);
-          if (book?.positions.has(account) === true) found.push(book);
+        for (const id of await marketIds(now.db, { limit: ALL })) {
+          const book = await readBook(now, id);
+          const own = book?.positions.get(account);
+          if (own !== undefined && isOpen(own)) found.push(book!);
         }
-        return { head: at, books: found };
+        return { head: now.head, books: found };
       });
-      const contracts = contractsOf(head);
-      const shown = await Promise.all(
+      return await Promise.all(
         books.map(async (book) => {
-          const own = openPositions(book, { limit: ALL }).filter((position) => position.account === account);
-          if (own.length === 0) return [];
-          const now = await marketNow(contracts, book, head.time);
-          return await Promise.all(own.map((position) => shownPosition(contracts, now, position)));
+          const [now, outlook] = await Promise.all([
+            marketNow(contractsOf(head), book, head.time),
+            readOutlook(book.id),
+          ]);
+          return await describeOwnPosition(
+            now,
+            book.positions.get(account)!,
+            outlook ?? { forecast: null, outlook: null },
+          );
         }),
       );
-      return shown.flat();
     },
 
     async marketHistory(id: Hex, page: PageBefore<bigint>) {

@@ -1,6 +1,8 @@
 import { FacilityParamsSchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../schemas/api.ts";
 import {
+  AccountPositionSchema,
   LiquidationSchema,
+  MarketOutlookSchema,
   MarketParamsSchema,
   MarketPointSchema,
   MarketSchema,
@@ -62,6 +64,21 @@ export function marketRoutes(app: Api, sources: Sources): void {
   );
 
   app.get(
+    "/v1/markets/:id/outlook",
+    {
+      schema: {
+        operationId: "getMarketOutlook",
+        summary: "When a market's loans are expected to be repaid, and what its depositors lose in two scenarios",
+        tags: ["markets"],
+        params: MarketParamsSchema,
+        querystring: NoQuerySchema,
+        response: answers({ 200: MarketOutlookSchema }, 404),
+      },
+    },
+    async ({ params }) => known(await sources.marketOutlook(params.id as Hex), params.id),
+  );
+
+  app.get(
     "/v1/markets/:id/positions",
     {
       config: { isPrivate: true, isKeptWithoutViewer: true },
@@ -95,11 +112,11 @@ export function marketRoutes(app: Api, sources: Sources): void {
       config: { isPrivate: true },
       schema: {
         operationId: "listAccountPositions",
-        summary: "An account's positions in all markets; only for itself and auditors",
+        summary: "An account's positions in all markets, with their expected repayments; only for itself and auditors",
         tags: ["markets"],
         params: FacilityParamsSchema,
         querystring: PositionsQuerySchema,
-        response: answers({ 200: pageSchemaOf(PositionSchema) }, 401, 403, 404),
+        response: answers({ 200: pageSchemaOf(AccountPositionSchema) }, 401, 403, 404),
       },
     },
     async (request) => {
@@ -136,7 +153,8 @@ export function marketRoutes(app: Api, sources: Sources): void {
       config: { isPrivate: true, isKeptWithoutViewer: true },
       schema: {
         operationId: "listLiquidations",
-        summary: "Liquidations in a market, newest first; only the borrower and auditors see whose they are",
+        summary:
+          "Liquidations in a market of 0.10.0 or earlier, newest first; only the borrower and auditors see whose they are",
         tags: ["markets"],
         params: MarketParamsSchema,
         querystring: EventsQuerySchema,

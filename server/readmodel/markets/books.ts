@@ -1,9 +1,11 @@
+import { LRUCache } from "lru-cache";
+
 import type { MarketTotals } from "../../model/market.ts";
 import type { Hex } from "../../protocol/bytes.ts";
-import { BPS, WAD } from "../../protocol/units.ts";
+import { BPS, RAY, WAD } from "../../protocol/units.ts";
 import type { Db } from "../../store/db.ts";
 import { eventSql, type EventArgs, type EventName } from "../../chain/eventFields.ts";
-import { EVENT_ID } from "../eventIds.ts";
+import { EVENT_ID, placeOf } from "../eventIds.ts";
 
 // The books of a lending market, rebuilt by replaying its events.
 
@@ -21,10 +23,12 @@ export interface PositionBook {
   supplyShares: bigint;
   borrowShares: bigint;
   collateralShares: bigint;
-  /** 0 if the position is not flagged. */
-  flaggedAt: bigint;
-  /** The id of its last `Borrow` event; 0 without one. */
-  borrowEventId: bigint;
+  heldAssets: bigint;
+  borrowedAt: bigint;
+  collectedAssets: bigint;
+  /** The income of its shares when the market's `perShareRay` was this. Neither is kept in an older market. */
+  creditedAssets: bigint;
+  creditedRay: bigint;
 }
 
 /** An accrual, and the totals after it. */
@@ -50,11 +54,18 @@ export interface MarketBook {
   readonly id: Hex;
   readonly params: MarketParams;
   readonly createdAt: bigint;
+  readonly isOlder: boolean;
   /** As of the last accrual. */
   totals: MarketTotals;
   lastUpdateAt: bigint;
   feeBps: bigint;
   isBorrowingPaused: boolean;
+  /** The first `Collect` makes a wind-up permanent, and ends the fee. */
+  hasCollected: boolean;
+  /** The income that was booked for each posted share so far. */
+  perShareRay: bigint;
+  /** What the borrower had held before the last `Borrow`. */
+  heldBefore: Pick<PositionBook, "heldAssets" | "borrowedAt">;
   badDebtAssets: bigint;
   collateralShares: bigint;
   readonly positions: Map<string, PositionBook>;
@@ -93,29 +104,96 @@ export async function marketIds(
   return rows.map(({ id }) => id);
 }
 
-/** A market's books, now or after a block; undefined for one that was not created. */
-export async function marketBookOf(db: Db, id: Hex, lastBlock?: bigint): Promise<MarketBook | undefined> {
+/** Books after their first `eventCount` events, the last of which is in the block with this number and hash. */
+interface KeptBook {
+  readonly book: MarketBook;
+  readonly eventCount: number;
+  readonly block: bigint;
+  readonly hash: Hex | null;
+}
+
+// Each payment date adds several events for every loan, so the newest books are kept, and only later events are read.
+const keptBooks = new LRUCache<string, KeptBook>({ max: 256 });
+
+/** The events of the market $1, whose collateral is $2. */
+const OWN_EVENTS = (() => {
   const creation = eventSql("markets", "CreateMarket", "e");
   const recipientSet = eventSql("markets", "SetFeeRecipient", "e");
+  const booked = eventSql("markets", "BookIncome", "e");
   // The other events of a market have its `id` too.
-  const { rows } = await db.query<MarketEvent & { params: EventArgs<"markets", "CreateMarket">["params"] | null }>(
-    `select ${EVENT_ID} "eventId", b.time at, e.name, e.tx_hash "transactionHash", e.args,
-       ${creation.json("params")} params
+  return `e.contract = 'markets'
+    and (${creation.text("id")} = $1 or ${recipientSet.is} or ${booked.is} and ${booked.text("collateralToken")} = $2)`;
+})();
+
+/**
+ * A market's books, now or after a block; undefined for one that was not created. `isOlder` is that of its system, whose
+ * `Borrow` paid at once. Callers share the books, and must not change them.
+ */
+export async function marketBookOf(
+  db: Db,
+  id: Hex,
+  isOlder: boolean,
+  lastBlock?: bigint,
+): Promise<MarketBook | undefined> {
+  const key = `${id} ${isOlder}`;
+  const kept = keptBooks.get(key);
+  const isKept = kept !== undefined && kept.block <= (lastBlock ?? kept.block) && (await isStillTrue(db, kept));
+  const start = isKept ? kept : await openBook(db, id, isOlder, lastBlock);
+  if (start === undefined) return undefined;
+  const { rows } = await db.query<MarketEvent & { hash: Hex }>(
+    `select ${EVENT_ID} "eventId", b.time at, b.hash, e.name, e.tx_hash "transactionHash", e.args
      from events e join blocks b on b.number = e.block
-     where e.contract = 'markets' and (${creation.text("id")} = $1 or ${recipientSet.is})
-       and ($2::int8 is null or e.block <= $2)
-     order by e.block, e.log_index`,
+     where ${OWN_EVENTS} and e.block > $3 and ($4::int8 is null or e.block <= $4) order by e.block, e.log_index`,
+    [id, start.book.params.collateralToken, start.block, lastBlock ?? null],
+  );
+  const last = rows.at(-1);
+  if (last === undefined) return start.book;
+  const book = copyBook(start.book);
+  for (const event of rows) enter(book, event);
+  const eventCount = start.eventCount + rows.length;
+  if (lastBlock === undefined)
+    keptBooks.set(key, { book, eventCount, block: placeOf(last.eventId).block, hash: last.hash });
+  return book;
+}
+
+/** False after a reorganisation, and after the follower has added an event that a node had left out. */
+async function isStillTrue(db: Db, { book, eventCount, block, hash }: KeptBook): Promise<boolean> {
+  const { rows } = await db.query<{ eventCount: bigint }>(
+    `select (select count(*) from events e where ${OWN_EVENTS} and e.block <= $3) "eventCount"
+     from blocks where number = $3 and hash = $4`,
+    [book.id, book.params.collateralToken, block, hash],
+  );
+  return rows[0]?.eventCount === BigInt(eventCount);
+}
+
+function copyBook(book: MarketBook): MarketBook {
+  return {
+    ...book,
+    positions: new Map([...book.positions].map(([account, position]) => [account, { ...position }])),
+    accruals: [...book.accruals],
+    liquidations: [...book.liquidations],
+  };
+}
+
+async function openBook(db: Db, id: Hex, isOlder: boolean, lastBlock?: bigint): Promise<KeptBook | undefined> {
+  const creation = eventSql("markets", "CreateMarket", "e");
+  const { rows } = await db.query<{ at: bigint; params: EventArgs<"markets", "CreateMarket">["params"] }>(
+    `select b.time at, ${creation.json("params")} params from events e join blocks b on b.number = e.block
+     where ${creation.is} and ${creation.text("id")} = $1 and ($2::int8 is null or e.block <= $2)`,
     [id, lastBlock ?? null],
   );
-  const created = rows.find(({ name }) => name === "CreateMarket");
-  const params = created?.params;
-  if (created === undefined || params === null || params === undefined) return undefined;
+  if (rows[0] === undefined) return undefined;
+  const { at, params } = rows[0];
   const book: MarketBook = {
     id,
-    createdAt: created.at,
-    lastUpdateAt: created.at,
+    createdAt: at,
+    isOlder,
+    lastUpdateAt: at,
     feeBps: 0n,
     isBorrowingPaused: false,
+    hasCollected: false,
+    perShareRay: 0n,
+    heldBefore: { heldAssets: 0n, borrowedAt: 0n },
     params: {
       loanToken: params.loanToken,
       collateralToken: params.collateralToken,
@@ -131,8 +209,23 @@ export async function marketBookOf(db: Db, id: Hex, lastBlock?: bigint): Promise
     liquidations: [],
     feeRecipient: "",
   };
-  for (const event of rows) enter(book, event);
-  return book;
+  return { book, eventCount: 0, block: -1n, hash: null };
+}
+
+/** The income of a position that waits in the market, once `perShareRay` is booked for each posted share. */
+export function findIncome(
+  { creditedAssets, creditedRay, collateralShares }: PositionBook,
+  perShareRay: bigint,
+): bigint {
+  return creditedAssets + (collateralShares * (perShareRay - creditedRay)) / RAY;
+}
+
+/** The position of an account, with its income up to now, as the contract credits it before shares or income move. */
+function credit(book: MarketBook, account: string): PositionBook {
+  const position = positionOf(book, account);
+  position.creditedAssets = findIncome(position, book.perShareRay);
+  position.creditedRay = book.perShareRay;
+  return position;
 }
 
 function enter<Name extends EventName<"markets">>(book: MarketBook, event: MarketEvent<Name>): void {
@@ -148,8 +241,11 @@ function positionOf({ positions }: MarketBook, account: string): PositionBook {
     supplyShares: 0n,
     borrowShares: 0n,
     collateralShares: 0n,
-    flaggedAt: 0n,
-    borrowEventId: 0n,
+    heldAssets: 0n,
+    borrowedAt: 0n,
+    collectedAssets: 0n,
+    creditedAssets: 0n,
+    creditedRay: 0n,
   };
   positions.set(account, position);
   return position;
@@ -187,7 +283,7 @@ function debt(sign: bigint) {
 function collateral(sign: bigint) {
   return (book: MarketBook, { args }: MarketEvent<"SupplyCollateral" | "WithdrawCollateral">) => {
     const shares = sign * BigInt(args.collateralShares);
-    positionOf(book, args.onBehalf).collateralShares += shares;
+    credit(book, args.onBehalf).collateralShares += shares;
     book.collateralShares += shares;
   };
 }
@@ -214,13 +310,36 @@ const ENTRIES: { [Name in EventName<"markets">]?: (book: MarketBook, event: Mark
   Withdraw: supply(-1n),
   Borrow(book, event) {
     debt(1n)(book, event);
-    positionOf(book, event.args.onBehalf).borrowEventId = event.eventId;
+    if (book.isOlder) return;
+    const position = positionOf(book, event.args.onBehalf);
+    book.heldBefore = { heldAssets: position.heldAssets, borrowedAt: position.borrowedAt };
+    position.heldAssets += BigInt(event.args.assets);
+    position.borrowedAt = event.at;
+  },
+  PayOut: (book, { args }) => (positionOf(book, args.borrower).heldAssets -= BigInt(args.assets)),
+  TakeBack: (book, { args }) => (positionOf(book, args.borrower).heldAssets -= BigInt(args.assets)),
+  Collect(book, { args }) {
+    book.hasCollected = true;
+    positionOf(book, args.onBehalf).collectedAssets += BigInt(args.assets);
+  },
+  BookIncome(book, { args }) {
+    if (!book.isOlder) book.perShareRay = BigInt(args.perShareRay);
+  },
+  TakeIncome(book, { args }) {
+    if (!book.isOlder) credit(book, args.onBehalf).creditedAssets -= BigInt(args.assets);
+  },
+  Recover(book, { at, args }) {
+    if (book.isOlder) return;
+    const [lost, next] = [credit(book, args.lost), credit(book, args.successor)];
+    // The `Borrow` just before this event only moved the debt.
+    next.heldAssets = book.heldBefore.heldAssets + lost.heldAssets;
+    next.borrowedAt = lost.heldAssets === 0n ? book.heldBefore.borrowedAt : at;
+    next.creditedAssets += lost.creditedAssets;
+    [lost.heldAssets, lost.creditedAssets] = [0n, 0n];
   },
   Repay: debt(-1n),
   SupplyCollateral: collateral(1n),
   WithdrawCollateral: collateral(-1n),
-  Flag: (book, { args }) => (positionOf(book, args.borrower).flaggedAt = BigInt(args.flaggedAt)),
-  Unflag: (book, { args }) => (positionOf(book, args.borrower).flaggedAt = 0n),
   Liquidate(book, { eventId, at, transactionHash, args }) {
     const position = positionOf(book, args.borrower);
     const repaidShares = BigInt(args.repaidShares);

@@ -1,24 +1,33 @@
 import { isError } from "ethers";
 
 import {
-  bonusWad,
-  fullBonusWad,
-  isFlagged,
-  isUnhealthy,
-  rangeOf,
-  saleOf,
-  type Flag,
-  type SourcePrices,
-} from "../../model/liquidation.ts";
-import { accrued, healthOf, suppliedAssets, utilizationWad, yearlyWad, type MarketTotals } from "../../model/market.ts";
-import { isOlder } from "../../older/marks.ts";
+  findDepositClaim,
+  findDepositWorth,
+  findMarketCash,
+  findUnbackedDebt,
+  isEarning,
+} from "../../model/depositWorth.ts";
+import type { Loan } from "../../model/loanCourse.ts";
+import {
+  accrued,
+  findDepositCash,
+  findHoldState,
+  HOLD_SEC,
+  measureLoan,
+  owedAssets,
+  PRICE_SCALE,
+  utilizationWad,
+  yearlyWad,
+  type MarketState,
+  type MarketTotals,
+} from "../../model/market.ts";
 import type { Liquidation, Market, MarketPoint, Position } from "../../schemas/markets.ts";
+import { minus, sum } from "../../protocol/bigints.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
-import { collateralPrices, findBlocklisting, flagOf, pricesFor } from "../../protocol/financing/collateralSale.ts";
-import { BPS, WAD, YEAR_SEC } from "../../protocol/units.ts";
-import { placeOf } from "../eventIds.ts";
-import { ALL, type PageAfter, type PageBefore } from "../pages.ts";
-import { contractTotals, type MarketBook, type PositionBook } from "./books.ts";
+import { readMarketPrices, type MarketPrices } from "../../protocol/financing/marketPrices.ts";
+import { BPS, RAY, WAD, YEAR_SEC } from "../../protocol/units.ts";
+import type { PageAfter, PageBefore } from "../pages.ts";
+import { contractTotals, findIncome, type MarketBook, type PositionBook } from "./books.ts";
 import type { ClassRow } from "../facility/deals.ts";
 
 // Markets and positions: books from events, with the interest rate and the price that the contracts have at the block.
@@ -27,20 +36,24 @@ const RAY_PER_WAD = 10n ** 9n;
 const WAD_PER_BPS = WAD / BPS;
 
 /** A market at a block. */
-export interface MarketNow {
+export interface MarketNow extends MarketPrices {
+  readonly contracts: Contracts;
   readonly book: MarketBook;
   /** Includes interest up to `nowAt`. */
   readonly totals: MarketTotals;
   readonly ratePerSecondWad: bigint;
   readonly rateAtTargetRay: bigint | null;
-  readonly price: bigint | null;
-  /** The account whose blocklisting is the cause of a missing price. */
-  readonly blocklistedAccount?: string | undefined;
-  readonly nowAt: bigint;
-  readonly takesBids: boolean;
-  /** The prices by which collateral is sold. They are read once, and only if a position needs them. */
-  readonly salePrices: () => Promise<SourcePrices | null>;
+  readonly state: MarketState;
+  /** The income for each posted share, with what the next call will book. */
+  readonly perShareRay: bigint;
+  /** The positions with debt. */
+  readonly loans: readonly Loan[];
+  /** Null if it is not known. */
+  readonly unbackedAssets: bigint | null;
+  readonly collectedAssets: bigint;
 }
+
+const textOf = (value: bigint | null) => (value === null ? null : String(value));
 
 /** A contract's answer, or null if the call reverts or its answer cannot be decoded. */
 export async function answerOrNull<T>(asked: Promise<T>): Promise<T | null> {
@@ -59,27 +72,55 @@ export async function marketNow(contracts: Contracts, book: MarketBook, nowAt: b
   const model = contracts.rateModel(params.irm);
   const adaptive = contracts.released?.rateModel(params.irm);
   const asked = { ...params, lltv: params.lltv };
-  const [rate, rateAtTargetRay, price, isOlderMarket] = await Promise.all([
+  const [rate, rateAtTargetRay, prices, aliveAt, isWindingUp, perShareRay] = await Promise.all([
     answerOrNull(model.borrowRate.staticCall(asked, contractTotals(book), { from: markets })),
     adaptive === undefined ? null : answerOrNull(adaptive.rateAtTargetPerSecondRay(book.id)),
-    answerOrNull(contracts.classPrice(params.oracle).price()),
-    isOlder("markets", contracts.markets),
+    readMarketPrices(contracts, params.oracle),
+    book.isOlder ? 0n : contracts.classPrice(params.oracle).aliveAt(),
+    !book.isOlder && contracts.markets.isWindingUp(params),
+    book.isOlder ? 0n : readPerShareRay(contracts, markets, params.collateralToken),
   ]);
   const ratePerSecondWad = rate ?? book.accruals.at(-1)?.ratePerSecondWad ?? 0n;
   const elapsedSec = nowAt - book.lastUpdateAt;
-  const totals = accrued(book.totals, ratePerSecondWad, elapsedSec, book.feeBps);
-  let prices: Promise<SourcePrices | null> | undefined;
+  const totals = accrued(book.totals, ratePerSecondWad, elapsedSec, book.feeBps, book.hasCollected);
+  const { isBorrowingPaused, isOlder } = book;
+  const loans = listLoans(book, totals, perShareRay);
   return {
+    ...prices,
+    contracts,
     book,
     totals,
     ratePerSecondWad,
     rateAtTargetRay,
-    price: price === 0n ? null : price,
-    blocklistedAccount: price === null ? await findBlocklisting(contracts, params.oracle) : undefined,
-    nowAt,
-    takesBids: !isOlderMarket,
-    salePrices: () => (prices ??= collateralPrices(contracts, params)),
+    state: { price: prices.price, lltvWad: params.lltv, nowAt, aliveAt, isBorrowingPaused, isWindingUp, isOlder },
+    perShareRay,
+    loans,
+    unbackedAssets: findUnbackedDebt(loans, prices.sharePrice),
+    collectedAssets: sum([...book.positions.values()].map(({ collectedAssets }) => collectedAssets)),
   };
+}
+
+async function readPerShareRay(contracts: Contracts, markets: string, token: string): Promise<bigint> {
+  const [{ perShareRay, postedShares, unclaimedAssets }, claimableAssets] = await Promise.all([
+    contracts.markets.incomeBook(token),
+    contracts.classToken(token).claimableAssets(markets),
+  ]);
+  return postedShares === 0n
+    ? perShareRay
+    : perShareRay + (minus(claimableAssets, unclaimedAssets) * RAY) / postedShares;
+}
+
+/** The positions with debt. In an older market their income does not count, because a borrower can take it out first. */
+export function listLoans(book: MarketBook, totals: MarketTotals, perShareRay = book.perShareRay): Loan[] {
+  return [...book.positions.values()]
+    .filter(({ borrowShares }) => borrowShares > 0n)
+    .map((position) => describeLoan(position, totals, perShareRay));
+}
+
+export function describeLoan(position: PositionBook, totals: MarketTotals, perShareRay: bigint): Loan {
+  const { borrowShares, collateralShares, heldAssets, borrowedAt } = position;
+  const incomeAssets = findIncome(position, perShareRay);
+  return { owedAssets: owedAssets(totals, borrowShares), collateralShares, incomeAssets, heldAssets, borrowedAt };
 }
 
 export function shownMarket(
@@ -88,11 +129,13 @@ export function shownMarket(
   classOf: ClassRow | undefined,
   isInDeployment: boolean,
 ): Market {
-  const { book, totals, ratePerSecondWad, rateAtTargetRay } = now;
+  const { book, totals, ratePerSecondWad, rateAtTargetRay, state, unbackedAssets } = now;
   const { params } = book;
   const usedWad = utilizationWad(totals);
   const lentWad = (((ratePerSecondWad * usedWad) / WAD) * (BPS - book.feeBps)) / BPS;
   const positions = [...book.positions.values()];
+  const cashAssets = findMarketCash(totals, now.collectedAssets);
+  const backedAssets = unbackedAssets === null ? null : minus(totals.totalBorrowAssets, unbackedAssets);
   return {
     id: book.id,
     params: { ...params, lltv: String(params.lltv) },
@@ -105,22 +148,29 @@ export function shownMarket(
     totalBorrowAssets: String(totals.totalBorrowAssets),
     totalBorrowShares: String(totals.totalBorrowShares),
     totalCollateralShares: String(book.collateralShares),
+    cashAssets: String(cashAssets),
+    heldAssets: String(sum(positions.map(({ heldAssets }) => heldAssets))),
+    collectedAssets: String(now.collectedAssets),
+    backedAssets: textOf(backedAssets),
+    worthAssets: backedAssets === null ? null : String(cashAssets + backedAssets),
     lastUpdateAt: String(book.lastUpdateAt),
     utilizationBps: Number(usedWad / WAD_PER_BPS),
     borrowRateBps: yearlyBps(ratePerSecondWad),
-    supplyRateBps: yearlyBps(lentWad),
+    supplyRateBps: isEarning(totals, unbackedAssets, state.isWindingUp) ? yearlyBps(lentWad) : null,
     rateAtTargetBps: rateAtTargetRay === null ? null : Number((rateAtTargetRay * YEAR_SEC) / RAY_PER_WAD / WAD_PER_BPS),
     feeBps: Number(book.feeBps),
     isBorrowingPaused: book.isBorrowingPaused,
+    isWindingUp: state.isWindingUp,
+    isOlder: book.isOlder,
+    aliveAt: state.aliveAt === 0n ? null : String(state.aliveAt),
     paysIncome,
-    priceScaled: now.price === null ? null : String(now.price),
+    priceScaled: textOf(now.price),
+    sharePriceScaled: textOf(now.sharePrice),
     ...(now.blocklistedAccount !== undefined && { blocklistedAccount: now.blocklistedAccount }),
-    fullBonusWad: String(fullBonusWad(params.lltv)),
     supplierCount: positions.filter(({ supplyShares }) => supplyShares > 0n).length,
     borrowerCount: positions.filter(({ borrowShares }) => borrowShares > 0n).length,
     badDebtAssets: String(book.badDebtAssets),
     isInDeployment,
-    takesBids: now.takesBids,
   };
 }
 
@@ -128,73 +178,53 @@ export function yearlyBps(ratePerSecondWad: bigint): number {
   return Number(yearlyWad(ratePerSecondWad) / WAD_PER_BPS);
 }
 
-/** A position with its health and the claimable income of its collateral. */
-export async function shownPosition(contracts: Contracts, now: MarketNow, position: PositionBook): Promise<Position> {
-  const { book, totals, price, nowAt } = now;
-  const { account, flaggedAt, collateralShares } = position;
-  const health = healthOf(totals, position, { price, lltvWad: book.params.lltv });
-  const incomeAssets =
-    collateralShares === 0n && position.borrowShares === 0n
-      ? 0n
-      : await answerOrNull(contracts.markets.claimableIncome(book.params, account));
-  const flag: Flag =
-    now.takesBids && flaggedAt > 0n
-      ? await flagOf(contracts, book.id, account)
-      : { flaggedAt, steppedAt: flaggedAt, storedPrice: null };
-  const prices = await pricesIfForSale(now, position);
-  const text = (value: bigint | null) => (value === null ? null : String(value));
+export async function shownPosition(now: MarketNow, position: PositionBook): Promise<Position> {
+  const { book, totals, state, sharePrice } = now;
+  const { collateralShares, heldAssets, borrowedAt } = position;
+  const limit = measureLoan(totals, position, state);
+  const holdState = findHoldState(totals, position, state);
   return {
     marketId: book.id,
     positionIndex: position.positionIndex,
-    account,
+    account: position.account,
     supplyShares: String(position.supplyShares),
-    supplyAssets: String(suppliedAssets(totals, position.supplyShares)),
+    supplyAssets: textOf(findDepositWorth(totals, position, now.unbackedAssets)),
+    claimAssets: String(findDepositClaim(totals, position)),
+    cashAssets: String(findDepositCash(totals, position, state)),
+    collectedAssets: String(position.collectedAssets),
     borrowShares: String(position.borrowShares),
-    borrowAssets: String(health.owedAssets),
+    borrowAssets: String(limit.owedAssets),
     collateralShares: String(collateralShares),
-    collateralAssets: text(health.collateralAssets),
-    maxBorrowAssets: text(health.maxAssets),
-    healthWad: text(health.healthWad),
-    incomeAssets: String(incomeAssets ?? 0n),
-    flaggedAt: isFlagged(flag.flaggedAt, nowAt, flag.steppedAt) ? String(flaggedAt) : null,
-    liquidationBonusWad: String(bonusWad(book.params.lltv, flag.flaggedAt, nowAt, flag.steppedAt)),
-    ...(prices === null ? {} : { sale: shownSale(now, position, prices, flag) }),
+    collateralAssets: sharePrice === null ? null : String((collateralShares * sharePrice) / PRICE_SCALE),
+    maxBorrowAssets: textOf(limit.maxAssets),
+    incomeAssets: String(await readIncome(now, position)),
+    held: holdState && {
+      assets: String(heldAssets),
+      borrowedAt: String(borrowedAt),
+      untilAt: String(borrowedAt + HOLD_SEC),
+      isShownAlive: state.aliveAt >= borrowedAt,
+      state: holdState,
+    },
   };
 }
 
-/** The prices by which a position's collateral is sold. Null unless it is unhealthy and its market takes bids. */
-async function pricesIfForSale(now: MarketNow, position: PositionBook): Promise<SourcePrices | null> {
-  const owesTooMuch = (price: bigint) => isUnhealthy(now.totals, position, price, now.book.params.lltv);
-  if (!now.takesBids || !owesTooMuch(now.price ?? 0n)) return null;
-  return await pricesFor(position.collateralShares, now.salePrices);
+async function readIncome({ contracts, book, perShareRay }: MarketNow, position: PositionBook): Promise<bigint> {
+  if (!book.isOlder) return findIncome(position, perShareRay);
+  if (position.collateralShares + position.borrowShares === 0n) return 0n;
+  return (await answerOrNull(contracts.markets.claimableIncome(book.params, position.account))) ?? 0n;
 }
 
-function shownSale({ book, totals, nowAt }: MarketNow, position: PositionBook, prices: SourcePrices, flag: Flag) {
-  const range = rangeOf(prices, totals, position);
-  const { askedPrice, paidPrice, leftStepCount, nextStepAt } = saleOf(range, book.params.lltv, flag, nowAt);
-  const { block, logIndex } = placeOf(position.borrowEventId);
-  return {
-    askedScaled: String(askedPrice),
-    paidScaled: String(paidPrice),
-    leftStepCount,
-    nextStepAt: nextStepAt === null ? null : String(nextStepAt),
-    borrowBlockNumber: String(block),
-    borrowLogIndex: logIndex,
-  };
-}
-
-/** The positions whose collateral is for sale, in the order in which they were opened. */
-export async function positionsForSale(now: MarketNow, page: PageAfter<bigint>): Promise<PositionBook[]> {
-  const positions = openPositions(now.book, { ...page, limit: ALL });
-  const prices = await Promise.all(positions.map((position) => pricesIfForSale(now, position)));
-  return positions.filter((_, index) => prices[index] !== null).slice(0, page.limit);
+/** Whether a position holds anything. Held money and income stay in a market after the debt and the shares have left it. */
+export function isOpen(position: PositionBook): boolean {
+  const { supplyShares, borrowShares, collateralShares, heldAssets, creditedAssets } = position;
+  return [supplyShares, borrowShares, collateralShares, heldAssets, creditedAssets].some((amount) => amount > 0n);
 }
 
 /** Positions that hold anything, in the order in which they were opened. */
 export function openPositions(book: MarketBook, { limit, after }: PageAfter<bigint>): PositionBook[] {
   return [...book.positions.values()]
-    .filter(({ supplyShares, borrowShares, collateralShares }) => supplyShares + borrowShares + collateralShares > 0n)
-    .filter(({ positionIndex }) => after === undefined || BigInt(positionIndex) > after)
+    .slice(after === undefined ? 0 : Number(after) + 1)
+    .filter(isOpen)
     .slice(0, limit);
 }
 

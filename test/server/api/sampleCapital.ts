@@ -14,6 +14,7 @@ export function sampleCapital() {
   return {
     markets: none,
     market: unknown,
+    marketOutlook: unknown,
     positions: unknown,
     accountPositions: none,
     marketHistory: unknown,
