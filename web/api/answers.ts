@@ -59,7 +59,9 @@ import type { LastHourSchema } from "../../server/schemas/lastHour.ts";
 import type { InvoiceSchema, LeaseSchema, ReceivableSchema } from "../../server/schemas/leases.ts";
 import type { FacilityListingSchema } from "../../server/schemas/listing.ts";
 import type {
+  AccountPositionSchema,
   LiquidationSchema,
+  MarketOutlookSchema,
   MarketPointSchema,
   MarketSchema,
   PositionSchema,
@@ -130,7 +132,7 @@ export interface Answers {
   "/v1/accounts/:address/flows": Page<Static<typeof FlowSchema>>;
   "/v1/accounts/:address/permission": Static<typeof PermissionSchema>;
   "/v1/accounts/:address/portfolio": Static<typeof PortfolioSchema>;
-  "/v1/accounts/:address/positions": Page<Static<typeof PositionSchema>>;
+  "/v1/accounts/:address/positions": Page<Static<typeof AccountPositionSchema>>;
   "/v1/accounts/:address/tax/:year": Static<typeof TaxYearSchema>;
   "/v1/alerts": Page<Static<typeof AlertSchema>>;
   "/v1/applications": Page<Static<typeof ApplicationHeadSchema>>;
@@ -229,6 +231,7 @@ export interface Answers {
   "/v1/markets/:id": Static<typeof MarketSchema>;
   "/v1/markets/:id/history": Page<Static<typeof MarketPointSchema>>;
   "/v1/markets/:id/liquidations": Page<Static<typeof LiquidationSchema>>;
+  "/v1/markets/:id/outlook": Static<typeof MarketOutlookSchema>;
   "/v1/markets/:id/positions": Page<Static<typeof PositionSchema>>;
   "/v1/models": Page<Static<typeof ModelSchema>>;
   "/v1/monitor/loans": Static<typeof MonitorLoansSchema>;
