@@ -44,6 +44,8 @@ export const SUBJECT_OF: Readonly<Record<Deadline["kind"], Subject>> = {
   FaultSearch: "FaultSearch",
   LotRelease: "LotRelease",
   PauseBorrowing: "PauseBorrowing",
+  LoanHeld: "LoanHeld",
+  IncomeUnswept: "IncomeUnswept",
   OracleBondShort: "OracleBondShort",
   ListedLeaseEnd: "ListedLeaseEnd",
   Acceleration: "Acceleration",

@@ -1,14 +1,11 @@
-import { figureText, percent } from "../actions/figures.ts";
-import { roomBpsOf, toneOf } from "../actions/lending/markets.ts";
-import { fullBonusWad } from "../model/liquidation.ts";
-import { PRICE_SCALE } from "../model/market.ts";
+import { OVERDUE_SEC } from "../model/heldMoney.ts";
+import { HOLD_SEC, PRICE_SCALE } from "../model/market.ts";
 import { utcText } from "../protocol/calendar.ts";
 import { printable } from "../protocol/printable.ts";
-import { BPS, WAD } from "../protocol/units.ts";
-import type { Liquidation } from "../schemas/markets.ts";
-import { decimalText, shownDebt } from "../wording/shownAmounts.ts";
+import { DAY_SEC, WAD } from "../protocol/units.ts";
+import { shownDebt } from "../wording/shownAmounts.ts";
+import type { LoanChange } from "./loanChanges.ts";
 import { runText, type Notice } from "./notice.ts";
-import type { PriceOutlook } from "./priceFalls.ts";
 import type { Money } from "./wording.ts";
 
 // What a borrower is told, and when.
@@ -22,127 +19,112 @@ export interface LoanPlace {
   readonly decimalCount: number;
 }
 
-export interface Loan {
-  /** The debt less the income of the collateral. */
+export interface HeldLoan {
+  readonly assets: bigint;
+  readonly borrowedAt: bigint;
+  readonly hasDebt: boolean;
+  /** Why `settleLoan` is refused now. */
+  readonly refusalCode: string | undefined;
+}
+
+export interface OlderLoan {
   readonly debtAssets: bigint;
   readonly collateralShares: bigint;
   readonly lltvWad: bigint;
   /** Null if there is no usable one. */
   readonly price: bigint | null;
-  /** 0 without a flag. */
-  readonly flaggedAt: bigint;
 }
 
-const percentText = (bps: bigint | number) => figureText(percent(BigInt(bps), 1));
+const SETTLE = ["settle"];
 
-/**
- * A flag, a loan that can be liquidated or is close to it, and each fall of the price that it would not survive. An
- * outlook of null could not be computed.
- */
-export function riskNotices(place: LoanPlace, loan: Loan, outlook: PriceOutlook | null | undefined): Notice[] {
-  const { id, money } = place;
-  const { debtAssets, collateralShares, lltvWad, price, flaggedAt } = loan;
-  const name = `Your loan of ${money(shownDebt(debtAssets, place.decimalCount))} against ${printable(place.symbol)}`;
-  const limitAt = (at: bigint) => (((collateralShares * at) / PRICE_SCALE) * lltvWad) / WAD;
-  const healthAt = (at: bigint) => ({ healthWad: (limitAt(at) * WAD) / debtAssets });
-  const limitText = (at: bigint) => money(limitAt(at));
-  const told = (key: string, severity: Notice["severity"], text: string, verb = ["repay", "--amount", "AMOUNT"]) => {
-    // A command with today's amount would change with each check, and be sent each time.
-    const command = ["invest", ...verb, "--market", id];
-    return {
-      id: `loan/${id}/${key}`,
-      subject: "LoanAtRisk",
-      severity,
-      text: `${text} ${runText(command)}`,
-      endText: `An earlier warning about your loan against ${printable(place.symbol)} has ended, or another has replaced it.`,
-      page: `markets/${id}`,
-      task: { command, blanks: verb.filter((word) => word === "AMOUNT") },
-    } satisfies Notice;
-  };
+const OBSTACLES: Readonly<Record<string, string>> = {
+  Market_NotShownAlive: "nobody has shown that the GPUs worked after the loan",
+  Market_BorrowingPaused: "the guardian has paused borrowing",
+  Market_WindingUp: "the market is in a wind-up",
+  Market_Unhealthy: "the debt is above 60 % of the shares' price",
+  Market_MayNotSend: "your wallet may not send these shares",
+};
 
-  const flagged = `${name} was flagged for liquidation at ${utcText(flaggedAt)}.`;
-  const bonus = percentText((fullBonusWad(lltvWad) * BPS) / WAD);
-  if (price !== null && limitAt(price) < debtAssets) {
-    const state = flaggedAt > 0n ? flagged : `${name} can be liquidated now.`;
-    const text = `${state} Its shares carry only ${limitText(price)}, so anyone can buy them, with a bonus of up to ${bonus}. Repay or add collateral at once.`;
-    return [told(flaggedAt > 0n ? "flag" : "unhealthy", "critical", text)];
-  }
-  const notices: Notice[] = [];
-  if (flaggedAt > 0n)
-    notices.push(
-      price === null
-        ? told("flag", "critical", `${flagged} The sale of its shares goes on as soon as they have a price again.`)
-        : told("flag", "warning", `${flagged} It is healthy again, so remove the flag.`, ["unflag"]),
-    );
-  const tone = price === null ? undefined : toneOf(healthAt(price));
-  if (tone !== undefined) {
-    const text = `${name} can be liquidated if the share price falls by ${percentText(roomBpsOf(healthAt(price!)))}, or if interest takes it above ${limitText(price!)}.`;
-    notices.push(told("near", tone === "bad" ? "warning" : "notice", text));
-  }
-  if (outlook === undefined) return notices;
-  if (outlook === null) {
-    const text = `${name} cannot be checked for a coming fall of the share price, because the deal cannot be appraised.`;
-    return [...notices, told("unknown", "warning", text)];
-  }
-
-  // Fees and ageing take a little more by the day of the fall, so a loan that would only just survive is warned too.
-  const isExposedAt = (at: bigint) => toneOf(healthAt(at)) === "bad" && (price === null || at < price);
-  const falls = outlook.falls.flatMap(({ key, cause, price: after }) => {
-    if (after === null)
-      return told(
-        key,
-        "warning",
-        `${cause} ${name} can be liquidated as soon as it exceeds ${percentText((lltvWad * BPS) / WAD)} of the shares' new value.`,
-      );
-    if (!isExposedAt(after)) return [];
-    const text = `${name} is at risk. ${cause} The share price can then fall in one step, and the shares would carry about ${limitText(after)}. A larger loan can be liquidated at once, so repay or add collateral before.`;
-    return told(key, "critical", text);
-  });
-  if (outlook.suspension !== undefined) {
-    const text = `${name} may lose its price. ${outlook.suspension} Without a price you cannot borrow more or take shares back, and nobody can liquidate the loan. You can still repay.`;
-    notices.push(told("suspension", "notice", text));
-  }
-  if (isExposedAt(outlook.barePrice)) {
-    const text = `${name} depends on the deal's rent. If its lessees fail or lose their ratings, the shares carry only about ${limitText(outlook.barePrice)}, and a larger loan can be liquidated at once.`;
-    notices.push({ ...told("exposed", "notice", text), isRecord: true });
-  }
-  return [...falls, ...notices];
+function addCommand({ id }: LoanPlace, words: readonly string[], text: string): Pick<Notice, "text" | "page" | "task"> {
+  const command = ["invest", ...words, "--market", id];
+  return { text: `${text} ${runText(command)}`, page: `markets/${id}`, task: { command, blanks: [] } };
 }
 
-/** Income of posted shares stays in the market until its owner takes it. */
-export function incomeNotices({ id, symbol, money }: LoanPlace, assets: bigint, hasDebt: boolean): Notice[] {
-  if (assets === 0n) return [];
-  const command = ["invest", hasDebt ? "repay-from-income" : "claim-income", "--market", id];
-  const use = hasDebt
-    ? "It earns no interest, and lowers your debt only when you apply it"
-    : "It is not sent by itself";
+/** Money in a market that waits for its owner. `key` has the amount, so that new money is told too. */
+export function describeClaim(place: LoanPlace, key: string, text: string, words: readonly string[]): Notice {
+  const id = `claim/${place.id}/${key}`;
+  return { id, subject: "ClaimReady", severity: "notice", isRecord: true, ...addCommand(place, words, text) };
+}
+
+/** Held money that is overdue, or that is the borrower's own. */
+export function listHeldNotices(place: LoanPlace, loan: HeldLoan, nowAt: bigint): Notice[] {
+  const { assets, borrowedAt, hasDebt, refusalCode } = loan;
+  const name = `The ${place.money(assets)} that you borrowed against ${printable(place.symbol)}`;
+  if (!hasDebt) return [describeClaim(place, `held/${assets}`, `${name} are still held, and you owe nothing.`, SETTLE)];
+  if (nowAt <= borrowedAt + OVERDUE_SEC) return [];
+  const expiresAt = borrowedAt + HOLD_SEC;
+  const cause =
+    refusalCode === undefined
+      ? "nobody has asked for their payment"
+      : (OBSTACLES[refusalCode] ?? "the shares have no price, or the token refuses the payment");
+  const text =
+    nowAt > expiresAt
+      ? `${name} were not paid out by ${utcText(expiresAt)}. They cost interest until they are taken back.`
+      : `${name} are overdue, because ${cause}. After ${utcText(expiresAt)} they are taken back, and you owe the interest until then.`;
   return [
     {
-      id: `claim/${id}/${assets}`,
-      subject: "ClaimReady",
-      severity: "notice",
-      text: `Your collateral in ${printable(symbol)} has earned ${money(assets)}. ${use}. ${runText(command)}`,
-      page: `markets/${id}`,
-      isRecord: true,
-      task: { command, blanks: [] },
+      id: `loan/${place.id}/held`,
+      subject: "LoanAtRisk",
+      severity: nowAt >= expiresAt - DAY_SEC ? "critical" : "warning",
+      endText: `${name} are no longer overdue.`,
+      ...addCommand(place, SETTLE, text),
     },
   ];
 }
 
-export function liquidationNotice({ id, symbol, money, decimalCount }: LoanPlace, done: Liquidation): Notice {
-  const { transactionHash, liquidatedAt, seizedShares, repaidAssets, badDebtAssets } = done;
-  const shares = `${decimalText(BigInt(seizedShares), decimalCount)} of your ${printable(symbol)} shares`;
-  const rest =
-    badDebtAssets === "0"
-      ? "Any other shares stay posted as your collateral."
-      : `No shares are left, and the lenders have lost the remaining ${money(badDebtAssets)}.`;
+export function describeChange(
+  { id, symbol, money }: LoanPlace,
+  { kind, transactionHash, assets }: LoanChange,
+): Notice {
+  const name = `your loan against ${printable(symbol)}`;
+  const texts = {
+    PaidOut: `${money(assets)} of ${name} were paid out to your wallet.`,
+    TakenBack: `${money(assets)} of ${name} were not paid out in seven days. They were taken back, and have repaid that much of your debt. You still owe the interest.`,
+    Repaid: `The income of your shares has repaid ${name}. You can take the shares back, and their further income is yours.`,
+  };
   return {
-    id: `loan/${id}/liquidation/${transactionHash}/${repaidAssets}`,
-    subject: "LoanLiquidated",
+    id: `loan/${id}/${kind}/${transactionHash}`,
+    subject: "LoanChanged",
     // Only this severity is never told again.
     severity: "notice",
-    text: `At ${utcText(liquidatedAt)}, a liquidation sold ${shares} and repaid ${money(repaidAssets)} of your loan. ${rest}`,
+    text: texts[kind],
     page: `markets/${id}`,
     isRecord: true,
+  };
+}
+
+/** Income of posted shares stays in the market until somebody takes it. */
+export function incomeNotices(place: LoanPlace, assets: bigint, hasDebt: boolean): Notice[] {
+  if (assets === 0n) return [];
+  const use = hasDebt ? "It earns no interest, and has not lowered your debt yet" : "It is not sent by itself";
+  const text = `Your collateral in ${printable(place.symbol)} has earned ${place.money(assets)}. ${use}.`;
+  return [describeClaim(place, String(assets), text, [hasDebt ? "repay-from-income" : "claim-income"])];
+}
+
+/** A price can fall in one step, so every such loan gets a warning. It is critical within a tenth of its limit. */
+export function describeOlderLoan(place: LoanPlace, loan: OlderLoan): Notice {
+  const { debtAssets, collateralShares, lltvWad, price } = loan;
+  const limitAssets = price === null ? null : (((collateralShares * price) / PRICE_SCALE) * lltvWad) / WAD;
+  const isNear = limitAssets !== null && debtAssets * 10n > limitAssets * 9n;
+  const name = `loan of ${place.money(shownDebt(debtAssets, place.decimalCount))} against ${printable(place.symbol)}`;
+  const limit = limitAssets === null ? "is not known now" : `is now ${place.money(limitAssets)}`;
+  const text = `Your ${name} is on contracts of 0.10.0 or earlier, where strangers can liquidate it once it exceeds its limit. That limit ${limit}, and can fall in one step. Repay the loan, or add collateral.`;
+  return {
+    id: `loan/${place.id}/older`,
+    subject: "LoanAtRisk",
+    severity: isNear ? "critical" : "warning",
+    endText: `Your loan against ${printable(place.symbol)} has ended. Its page shows whether it was repaid or liquidated.`,
+    isToldOnce: !isNear,
+    ...addCommand(place, ["repay", "--amount", "all"], text),
   };
 }

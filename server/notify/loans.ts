@@ -1,107 +1,114 @@
-import { marketNow } from "../actions/lending/marketNow.ts";
+import type { ActionContext } from "../actions/action.ts";
 import type { ApiClient } from "../base/apiClient.ts";
 import { inTurn } from "../chain/events.ts";
-import { owedAssets } from "../model/market.ts";
-import { interfacesOf } from "../protocol/contracts.ts";
-import { collateralPrices } from "../protocol/financing/collateralSale.ts";
-import { minedReceipt } from "../protocol/mined.ts";
-import { isContractFailure } from "../protocol/nodeError.ts";
-import { DAY_SEC } from "../protocol/units.ts";
+import { owedAssets, type MarketPosition } from "../model/market.ts";
+import { trial } from "../protocol/contracts.ts";
+import { Refusal } from "../protocol/refusal.ts";
+import { isOlderSystem } from "../protocol/released.ts";
 import type { Facility } from "../schemas/api.ts";
-import type { Liquidation, Market } from "../schemas/markets.ts";
-import { incomeNotices, liquidationNotice, riskNotices, type LoanPlace } from "./loanWording.ts";
+import type { Lease } from "../schemas/leases.ts";
+import type { Market } from "../schemas/markets.ts";
+import { listDepositNotices } from "./depositWording.ts";
+import { readLoanChanges, type LoanChange } from "./loanChanges.ts";
+import { describeChange, describeOlderLoan, incomeNotices, listHeldNotices, type LoanPlace } from "./loanWording.ts";
 import type { Notice } from "./notice.ts";
-import { priceOutlookOf, type Chain } from "./priceFalls.ts";
 import { createAmountFormatter } from "./wording.ts";
 
-// An account's loans in the lending markets. The API does not say whose a position is, so the chain is asked.
+// An account's loans and deposits in the lending markets. The API does not say whose a position is, so the chain is asked.
 
 type Api = Pick<ApiClient, "list" | "request">;
+type Chain = Pick<ActionContext, "contracts" | "deployment" | "provider">;
 
-/** A liquidation is still told after an outage of this program of up to this length. */
-const RECENT_SEC = 7n * DAY_SEC;
+interface Watched extends Chain {
+  readonly account: string;
+  readonly params: Omit<Market["params"], "lltv"> & { readonly lltv: bigint };
+  readonly place: LoanPlace;
+}
 
-/** Returns the check of an account's loans against shares of these facilities. */
+/** Returns the check of an account's positions in the markets of these facilities. */
 export function loanWatch(api: Api) {
-  /** By transaction and place in the chain, so a liquidation that a re-org has moved is read again. */
-  let known = new Map<string, boolean>();
+  /** By market. A search takes many requests, so it is repeated only when the loan has changed. */
+  const searched = new Map<string, { state: string; changes: LoanChange[] }>();
+
+  const checkLoan = async (watched: Watched, borrowShares: bigint): Promise<Notice[]> => {
+    const { contracts, provider, account, params, place } = watched;
+    const { assets, borrowedAt } = await contracts.markets.heldLoan(place.id, account);
+    if (borrowedAt === 0n) return [];
+    const nowAt = BigInt((await provider.getBlock("latest"))!.timestamp);
+    const [state, hasDebt] = [`${assets} ${borrowedAt} ${borrowShares}`, borrowShares > 0n];
+    if (searched.get(place.id)?.state !== state)
+      searched.set(place.id, { state, changes: await readLoanChanges(watched, place.id, { account, hasDebt, nowAt }) });
+    const changes = searched.get(place.id)!.changes.map((change) => describeChange(place, change));
+    if (assets === 0n) return changes;
+    const answer = await trial(contracts.markets.settleLoan.staticCall(params, account));
+    const refusalCode = answer instanceof Refusal ? answer.code : undefined;
+    return [...changes, ...listHeldNotices(place, { assets, borrowedAt, hasDebt, refusalCode }, nowAt)];
+  };
 
   return async (chain: Chain, account: string, facilities: readonly Facility[]): Promise<Notice[]> => {
-    const markets = (await api.list<Market>("v1/markets", "after")).flatMap((market) => {
+    const { markets } = chain.contracts;
+    const notices = await inTurn(await api.list<Market>("v1/markets", "after"), async (market) => {
+      const { id, symbol } = market;
       const facility = facilities.find(({ address }) => address === market.facility);
-      return facility === undefined ? [] : [{ market, facility }];
-    });
-    if (markets.length === 0) return [];
-    const nowAt = BigInt((await chain.provider.getBlock("latest"))!.timestamp);
-    const areOwn = new Map<string, boolean>();
-    const notices = await inTurn(markets, async ({ market, facility }) => {
-      const { id, symbol, params } = market;
-      if (params.loanToken !== facility.asset) return [];
+      if (facility?.asset !== market.params.loanToken) return [];
       const money = createAmountFormatter(facility.assetDecimalCount, facility.assetSymbol);
       const place = { id, symbol, money, decimalCount: facility.assetDecimalCount };
-      const found = await positionNotices(api, chain, account, { market, facility, place, nowAt });
-      const { items } = await api.request<{ items: Liquidation[] }>("GET", `v1/markets/${id}/liquidations?limit=200`);
-      for (const one of items.filter(({ liquidatedAt }) => nowAt < BigInt(liquidatedAt) + RECENT_SEC)) {
-        const key = `${one.transactionHash}/${one.eventId}`;
-        areOwn.set(key, known.get(key) ?? (await isLiquidationOf(chain, account, one)));
-        if (areOwn.get(key)!) found.push(liquidationNotice(place, one));
-      }
-      return found;
+      const watched = { ...chain, account, place, params: { ...market.params, lltv: BigInt(market.params.lltv) } };
+      const [{ supplyShares, borrowShares, collateralShares }, incomeAssets] = await Promise.all([
+        markets.position(id, account),
+        markets.claimableIncome(watched.params, account),
+      ]);
+      return [
+        ...(supplyShares > 0n ? await checkDeposit(api, watched, facility) : []),
+        ...(isOlderSystem(chain.deployment.addresses)
+          ? checkOlderLoan(watched, market, { borrowShares, collateralShares })
+          : await checkLoan(watched, borrowShares)),
+        ...incomeNotices(place, incomeAssets, borrowShares > 0n),
+      ];
     });
-    known = areOwn;
     return notices.flat();
   };
 }
 
-/** Says once that loans cannot be watched without a node, if anybody has one. */
+/** Says once that loans and deposits cannot be watched without a node, if anybody has one. */
 export async function unwatchedLoanNotices(api: Api): Promise<Notice[]> {
   const markets = await api.list<Market>("v1/markets", "after");
-  if (markets.every(({ borrowerCount }) => borrowerCount === 0)) return [];
+  if (markets.every(({ borrowerCount, supplierCount }) => borrowerCount + supplierCount === 0)) return [];
   const text =
-    'If this account borrows against shares, add "rpc" to the settings. Without it, no liquidation is announced.';
+    'If this account lends or borrows against shares, add "rpc" to the settings. Without it, you hear nothing of its deposits and loans.';
   return [{ id: "loan/unwatched", subject: "LoanAtRisk", severity: "notice", text, page: "markets", isRecord: true }];
 }
 
-async function positionNotices(
-  api: Api,
-  chain: Chain,
-  account: string,
-  { market, facility, place, nowAt }: { market: Market; facility: Facility; place: LoanPlace; nowAt: bigint },
-): Promise<Notice[]> {
-  const { markets } = chain.contracts;
-  const { id } = market;
-  const params = { ...market.params, lltv: BigInt(market.params.lltv) };
-  const [{ borrowShares }, incomeAssets] = await Promise.all([
-    markets.position(id, account),
-    market.paysIncome ? markets.claimableIncome(params, account) : 0n,
-  ]);
-  const income = incomeNotices(place, incomeAssets, borrowShares > 0n);
-  if (borrowShares === 0n) return income;
-  const [{ totals, position }, prices, flaggedAt] = await Promise.all([
-    marketNow(chain, { id, params }, account),
-    collateralPrices(chain.contracts, params),
-    markets.flaggedAt(id, account),
-  ]);
-  // The income repays the debt before any share is sold. What a flag has left of it may be frozen, and does not count.
-  const debtAssets = owedAssets(totals, position.borrowShares) - (flaggedAt > 0n ? 0n : incomeAssets);
-  if (debtAssets <= 0n) return income;
-  const outlook = await priceOutlookOf(api, chain, facility, market.classIndex!, nowAt).catch((error: unknown) => {
-    if (isContractFailure(error)) return null;
-    throw error;
-  });
-  const { collateralShares } = position;
-  const loan = { debtAssets, collateralShares, lltvWad: params.lltv, price: prices?.exitPrice ?? null, flaggedAt };
-  return [...riskNotices(place, loan, outlook), ...income];
+function checkOlderLoan(
+  { place, params }: Watched,
+  market: Market,
+  position: Pick<MarketPosition, "borrowShares" | "collateralShares">,
+): Notice[] {
+  const { borrowShares, collateralShares } = position;
+  if (borrowShares === 0n) return [];
+  const totals = {
+    totalSupplyAssets: BigInt(market.totalSupplyAssets),
+    totalSupplyShares: BigInt(market.totalSupplyShares),
+    totalBorrowAssets: BigInt(market.totalBorrowAssets),
+    totalBorrowShares: BigInt(market.totalBorrowShares),
+  };
+  const price = market.priceScaled === null ? null : BigInt(market.priceScaled);
+  const debtAssets = owedAssets(totals, borrowShares);
+  return [describeOlderLoan(place, { debtAssets, collateralShares, price, lltvWad: params.lltv })];
 }
 
-async function isLiquidationOf({ provider, deployment }: Chain, account: string, one: Liquidation): Promise<boolean> {
-  const receipt = await minedReceipt(provider, one.transactionHash);
-  if (receipt === undefined) throw new Error(`its node does not know the liquidation in ${one.transactionHash}`);
-  return receipt.logs.some((log) => {
-    const event =
-      log.address === deployment.addresses.markets ? interfacesOf(deployment.addresses).markets.parseLog(log) : null;
-    if (event?.name !== "Liquidate") return false;
-    const { id, borrower, repaidAssets } = event.args.toObject() as Record<string, unknown>;
-    return id === one.marketId && borrower === account && repaidAssets === BigInt(one.repaidAssets);
-  });
+async function checkDeposit(api: Api, watched: Watched, facility: Facility): Promise<Notice[]> {
+  const { contracts, deployment, account, params, place } = watched;
+  const { markets } = contracts;
+  const [leases, isPaused, isWindingUp] = await Promise.all([
+    api.list<Lease>("v1/leases", "after", { payee: facility.address }),
+    markets.isBorrowingPaused(place.id),
+    !isOlderSystem(deployment.addresses) && markets.isWindingUp(params),
+  ]);
+  const answer = isWindingUp
+    ? await trial(markets.collect.staticCall(params, account, account, { from: account }))
+    : 0n;
+  // A token that refuses the payment leaves nothing to collect for now.
+  const collectableAssets = answer instanceof Refusal ? 0n : answer;
+  return listDepositNotices(place, { facility, leases, isPaused, isWindingUp, collectableAssets });
 }

@@ -165,7 +165,9 @@ export function readNotifySettings(
     const wanted = new Set<Subject>(subjects === undefined ? SUBJECTS : [...readSubjects(subjects), "Unwatched"]);
     for (const subject of readSubjects(except)) wanted.delete(subject);
     if (!wanted.has("Unwatched")) throw invalid('every recipient gets Unwatched; take it out of "except"');
-    const fromChain = (["ClaimReady", "LoanAtRisk", "LoanLiquidated"] as const).find((subject) => wanted.has(subject));
+    const fromChain = (["ClaimReady", "LoanAtRisk", "LoanChanged", "DepositAtRisk"] as const).find((subject) =>
+      wanted.has(subject),
+    );
     if (fromChain !== undefined && subjects !== undefined && (given.rpc === undefined || given.account === undefined))
       throw invalid(`${fromChain} needs "account" and "rpc"`);
     if (webhook !== undefined && email === undefined) {

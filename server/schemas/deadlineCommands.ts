@@ -58,6 +58,8 @@ const FORMS: Readonly<Record<Exclude<Deadline["kind"], "InvoiceDue">, readonly s
   FaultSearch: ["prove --files <portal> --dry-run"],
   LotRelease: ["operator release --lot <lot>"],
   PauseBorrowing: ["govern call|propose markets.pauseBorrowing <id>"],
+  LoanHeld: [KEEPER],
+  IncomeUnswept: [KEEPER],
   OracleBondShort: [],
   ListedLeaseEnd: ["workout offer --lot <lot> --floor FLOOR"],
   Acceleration: ["workout accelerate --facility <facility>"],

@@ -50,6 +50,8 @@ export const DEADLINE_KINDS = [
   "FaultSearch",
   "LotRelease",
   "PauseBorrowing",
+  "LoanHeld",
+  "IncomeUnswept",
   "OracleBondShort",
   "ListedLeaseEnd",
   "Acceleration",

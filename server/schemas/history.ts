@@ -40,6 +40,7 @@ export const RESERVE_PARTS = [
   "prepaid",
   "uncollected",
   "lendable",
+  "held",
   "collateralIncome",
   "cash",
   "redemptions",

@@ -136,9 +136,19 @@ const LoanSchema = Type.Object(
     marketId: Hash,
     asset: Address,
     symbol: Type.String(),
-    supplyAssets: Amount,
+    supplyAssets: orNull(
+      Type.String({ ...Amount, description: "the deposit's worth, without what it has collected; null if not known" }),
+    ),
+    cashAssets: Type.String({ ...Amount, description: "the part of it that can be withdrawn or collected now" }),
+    collectedAssets: Amount,
+    isWindingUp: Type.Boolean(),
     borrowAssets: Amount,
-    healthWad: orNull(Wad),
+    countedDebtAssets: Type.String({
+      ...Amount,
+      description:
+        "the debt, but at most the worth of the posted shares, their income and the held money, because it has no other recourse",
+    }),
+    heldAssets: Type.String({ ...Amount, description: "borrowed money that is not paid out yet" }),
     incomeAssets: Amount,
     collateralShares: Amount,
     borrowRateBps: Type.Integer({ minimum: 0, description: "the market's variable rate, compounded over a year" }),
@@ -158,7 +168,7 @@ const FacilityLoanSchema = Type.Object(
   strict,
 );
 
-/** All that an account has and owes in one token. `netAssets` is classes + vault + lent + claimable − debt. */
+/** All that an account has and owes in one token. `netAssets` is classes + vault + lent + held + claimable − debt. */
 const WealthSchema = Type.Object(
   {
     asset: Address,
@@ -166,19 +176,22 @@ const WealthSchema = Type.Object(
     assetDecimalCount: Type.Integer({ minimum: 0, maximum: 255 }),
     classAssets: orNull(Amount),
     vaultAssets: Amount,
-    lentAssets: Amount,
+    lentAssets: orNull(Amount),
+    heldAssets: Type.String({ ...Amount, description: "borrowed money that is not paid out yet" }),
     claimableAssets: Type.String({ ...Amount, description: "from classes, from collateral and from the vault" }),
-    debtAssets: Amount,
+    debtAssets: Type.String({ ...Amount, description: "the sum of the loans' `countedDebtAssets`" }),
     netAssets: orNull(SignedAmount),
     cashAssets: orNull(Type.String({ ...Amount, description: "the balance of the account's wallet" })),
     facilityDebtAssets: Type.String({ ...Amount, description: "what it owes as the borrower of facilities" }),
     netValueAssets: orNull(
       Type.String({ ...SignedAmount, description: "the net value: netAssets + cashAssets − facilityDebtAssets" }),
     ),
-    marketInterestAssets: Type.String({
-      ...SignedAmount,
-      description: "interest on what was lent, less interest on what was borrowed, since the start",
-    }),
+    marketInterestAssets: orNull(
+      Type.String({
+        ...SignedAmount,
+        description: "what deposits have earned or lost, less what loans have cost, since the start",
+      }),
+    ),
   },
   strict,
 );
@@ -332,8 +345,17 @@ export const TaxYearSchema = Type.Object(
             ...Amount,
             description: "cash claimed from classes; income counts on its payment date instead",
           }),
+          lendingLossAssets: Type.Optional(
+            Type.String({
+              ...SignedAmount,
+              description: "the cost of deposits that was written off, less late money that made up for it",
+            }),
+          ),
           debtReliefAssets: Type.Optional(
-            Type.String({ ...Amount, description: "borrowed money that a liquidation wrote off, if there is any" }),
+            Type.String({
+              ...SignedAmount,
+              description: "borrowed money that the posted shares did not repay, less what late money repaid of it",
+            }),
           ),
           unknownFields: Type.Optional(
             Type.Array(oneOf(["basisAssets", "gainAssets", "lossAssets", "vaultGainAssets"] as const), {

@@ -9,6 +9,7 @@ export const NET_VALUE_WORDS = {
     tranches: "Tranches",
     vault: "Income vault",
     lent: "Lent",
+    held: "Held money of loans",
     claimable: "Ready to claim",
     cash: "Cash in the wallet",
     marketDebt: "Debt to markets",
@@ -21,6 +22,7 @@ export const NET_VALUE_WORDS = {
     tranches: "トランシェ",
     vault: "インカム・ボールト",
     lent: "貸出額",
+    held: "留保中の借入金",
     claimable: "受取可能額",
     cash: "ウォレット内の現金",
     marketDebt: "市場からの借入",
@@ -43,6 +45,7 @@ const TAX_SUMS = [
   ["vaultGainAssets", "Gain on the vault", "ボールトの損益"],
   ["knownGainAssets", "Of these gains, on shares of known cost", "損益のうち取得原価が判明している分"],
   ["lendingInterestAssets", "Interest on money lent", "貸出の受取利息"],
+  ["lendingLossAssets", "Money lent that was written off", "償却した貸出"],
   ["loanInterestAssets", "Interest paid on loans", "借入の支払利息"],
   ["debtReliefAssets", "Own debt written off", "償却された借入金"],
   ["claimedAssets", "Cash claimed from tranches", "受取済みの分配金"],
@@ -63,15 +66,26 @@ export const UNKNOWN_COST_NOTE = {
   ja: "他のアカウントから価格の記録なく受領した持分は、取得原価と損益が不明です。取得原価はお手元の記録でご確認ください。",
 };
 
+const WIND_UP_NOTE = {
+  en: "Money that you collect in a wind-up first returns what you lent, and only the rest is interest. What can no longer come is written off once the facility has closed. Late money makes up for that first.",
+  ja: "終了手続で回収した金額は、まず貸出元本に充当され、残りだけが利息になります。回収できなくなった分は、案件の終了後に償却されます。その後の入金は、まず償却の戻入れになります。",
+};
+
 /** The notes below the totals of a tax year. `entries` are those that stand beside them. */
 export function taxNotesOf(
   totals: readonly TaxTotal[],
-  entries: readonly { readonly unknownCostShares?: bigint }[] = [],
+  entries: readonly { readonly unknownCostShares?: bigint; readonly kind?: string }[] = [],
 ): { en: string; ja: string }[] {
   const lacksCost =
     totals.some((total) => total.unknownFields !== undefined) ||
     entries.some((entry) => entry.unknownCostShares !== undefined);
-  return [...(lacksCost ? [UNKNOWN_COST_NOTE] : []), ...Object.values(TAX_NOTES)];
+  const isWindingUp =
+    totals.some((total) => total.lendingLossAssets !== undefined) || entries.some(({ kind }) => kind === "Collected");
+  return [
+    ...(lacksCost ? [UNKNOWN_COST_NOTE] : []),
+    ...(isWindingUp ? [WIND_UP_NOTE] : []),
+    ...Object.values(TAX_NOTES),
+  ];
 }
 
 /** Why the totals of a tax year differ from the cash that the account got. */

@@ -104,6 +104,7 @@ function wealthTable(wealth: Wealth, hasVault: boolean, language: Language): Boo
     rowOf(words.tranches, wealth.classAssets),
     ...(hasVault ? [rowOf(words.vault, wealth.vaultAssets)] : []),
     rowOf(words.lent, wealth.lentAssets),
+    ...(wealth.heldAssets === "0" ? [] : [rowOf(words.held, wealth.heldAssets)]),
     rowOf(words.claimable, wealth.claimableAssets),
     rowOf(words.cash, wealth.cashAssets),
     rowOf(words.marketDebt, wealth.debtAssets, -1n),

@@ -35,7 +35,7 @@ interface Movement {
 
 /** The movements of an entry. A claim and posted collateral have none: what they move was the account's before. */
 function movementsOf(entry: Entry, symbolOf: (shareToken: string) => string): Movement[] {
-  const { kind, coin, shareToken, quantityUnits, incomeAssets } = entry;
+  const { kind, coin, shareToken, quantityUnits, incomeAssets, gainAssets } = entry;
   const token = shareToken === null ? entry.token : { ...entry.token, symbol: symbolOf(shareToken) };
   const one = (units: bigint, of: TokenFacts, ifIn: Kind, ifOut: Kind): Movement[] => {
     if (units === 0n) return [];
@@ -56,9 +56,27 @@ function movementsOf(entry: Entry, symbolOf: (shareToken: string) => string): Mo
       return one(quantityUnits, token, "in", "lost");
     case "Lent":
     case "Withdrawn":
-      return [...one(priceAssets, coin, "in", "out"), ...one(incomeAssets, coin, "interest", "lost")];
+    case "Collected":
+    case "WrittenOff":
+      return [
+        ...one(entry.assets - incomeAssets - gainAssets, coin, "in", "out"),
+        ...one(incomeAssets, coin, "interest", "lost"),
+        ...one(gainAssets, coin, "income", "lost"),
+      ];
+    // Held money is no loan before it is paid out. Interest that it pays is borrowed, and repaid later.
+    case "Held":
+    case "PaidOut":
+    case "TakenBack":
     case "Borrowed":
     case "Repaid":
+    case "Unpaid":
+    case "PassedOn":
+    case "Inherited":
+      return [
+        ...one(entry.assets - incomeAssets - gainAssets, coin, "loan", "repayment"),
+        ...one(incomeAssets, coin, "income", "loanInterest"),
+        ...one(gainAssets, coin, "income", "cost"),
+      ];
     case "Liquidated":
       return [...one(priceAssets, coin, "loan", "repayment"), ...one(incomeAssets, coin, "income", "loanInterest")];
     default: {

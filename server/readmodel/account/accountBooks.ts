@@ -5,6 +5,7 @@ import type { Tokens } from "../tokens.ts";
 import { classEntries, comparePlaces, yearOf, type Entry } from "./entries.ts";
 import type { Ledger, LedgerOptions } from "./flows.ts";
 import { loanEntriesOf } from "./loanEntries.ts";
+import { readLoanLedgers, type LoanLedger } from "./loanLedgers.ts";
 import { ledgersOf } from "./portfolio.ts";
 import { vaultLedgerOf, type VaultLedger } from "./vaultEntries.ts";
 
@@ -13,6 +14,7 @@ import { vaultLedgerOf, type VaultLedger } from "./vaultEntries.ts";
 export interface AccountBooks {
   readonly ledgers: readonly Ledger[];
   readonly vaults: readonly VaultLedger[];
+  readonly loans: readonly LoanLedger[];
   /** Of all three, in the order of the chain. */
   readonly entries: readonly Entry[];
 }
@@ -25,9 +27,13 @@ export async function accountBooksOf(
 ): Promise<AccountBooks> {
   const ledgers = await ledgersOf(view, tokens, options);
   const vaults = await inTurn(places, (place) => vaultLedgerOf(view, tokens, options, place));
-  const loans = await loanEntriesOf(view, tokens, options.account, options.addresses.asset);
-  const entries = [...ledgers.flatMap(classEntries), ...vaults.flatMap((vault) => vault.entries), ...loans];
-  return { ledgers, vaults, entries: entries.sort((a, b) => comparePlaces(a.key, b.key)) };
+  const loans = await readLoanLedgers(view, options);
+  const entries = [
+    ...ledgers.flatMap(classEntries),
+    ...vaults.flatMap((vault) => vault.entries),
+    ...(await loanEntriesOf(loans, tokens, view.head)),
+  ];
+  return { ledgers, vaults, loans, entries: entries.sort((a, b) => comparePlaces(a.key, b.key)) };
 }
 
 /** The shares of a tranche or a vault that an account has, with those posted or queued. */
@@ -42,6 +48,8 @@ export function balancesOf(entries: readonly Entry[]): Balance[] {
 }
 
 const SALES: readonly Entry["kind"][] = ["Sold", "Refunded", "Seized"];
+const OF_DEPOSITS: readonly Entry["kind"][] = ["Withdrawn", "Collected", "WrittenOff"];
+const OF_DEBTS: readonly Entry["kind"][] = ["Repaid", "TakenBack", "Liquidated", "Unpaid", "PassedOn"];
 
 /** An account's taxable amounts in a calendar year (UTC), by settlement token. */
 export function taxYearOf(
@@ -69,7 +77,8 @@ export function taxYearOf(
       (total, { gainAssets, uncertainGainAssets = 0n }) => total + gainAssets - uncertainGainAssets,
       0n,
     );
-    const debtReliefAssets = sum("Market", ({ gainAssets }) => gainAssets);
+    const debtReliefAssets = sum("Market", ({ gainAssets }) => gainAssets, OF_DEBTS);
+    const lendingLossAssets = sum("Market", ({ gainAssets }) => -gainAssets, OF_DEPOSITS);
     const { coin } = own[0]!;
     return {
       asset,
@@ -83,9 +92,10 @@ export function taxYearOf(
       lossAssets: sum("Class", ({ basisAssets }) => basisAssets, ["Loss"]),
       feeAssets: sum("Class", ({ feeAssets }) => feeAssets),
       ...(hasVault && { vaultGainAssets: sum("Vault", ({ gainAssets }) => gainAssets) }),
-      lendingInterestAssets: sum("Market", ({ incomeAssets }) => incomeAssets, ["Withdrawn"]),
-      loanInterestAssets: sum("Market", ({ incomeAssets }) => -incomeAssets, ["Repaid", "Liquidated"]),
+      lendingInterestAssets: sum("Market", ({ incomeAssets }) => incomeAssets, OF_DEPOSITS),
+      loanInterestAssets: sum("Market", ({ incomeAssets }) => -incomeAssets, OF_DEBTS),
       claimedAssets: sum("Class", ({ assets }) => assets, ["Claimed"]),
+      ...(lendingLossAssets !== "0" && { lendingLossAssets }),
       ...(debtReliefAssets !== "0" && { debtReliefAssets }),
       ...(unknownFields.length > 0 && { unknownFields, knownGainAssets: String(knownGainAssets) }),
     };

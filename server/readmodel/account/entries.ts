@@ -6,8 +6,22 @@ import type { Ledger } from "./flows.ts";
 
 // One form for everything that an account did with its money: in classes, in the vault and in lending markets.
 
-/** The kinds of entries in a lending market. `Liquidated` is debt that was repaid with seized collateral. */
-export type LoanKind = "Lent" | "Withdrawn" | "Borrowed" | "Repaid" | "Liquidated";
+/** The kinds of entries in a lending market. The section on tax files of docs/reference/methods.md explains them. */
+export type LoanKind =
+  | "Lent"
+  | "Withdrawn"
+  | "Collected"
+  | "WrittenOff"
+  | "Held"
+  | "PaidOut"
+  | "TakenBack"
+  | "Repaid"
+  | "Unpaid"
+  | "PassedOn"
+  | "Inherited"
+  // Only on a deployment of 0.10.0 or earlier:
+  | "Borrowed"
+  | "Liquidated";
 
 /** An event of an account. Amounts are positive to the account and negative from it. */
 export interface Entry extends UnknownCost {
@@ -27,7 +41,7 @@ export interface Entry extends UnknownCost {
   readonly shares: bigint;
   /** Of a class, the change of its outstanding principal; of the vault, the shares. */
   readonly quantityUnits: bigint;
-  /** Money that was paid or received, and money that was set aside to be claimed. */
+  /** Money that was paid or received, and money that was set aside to be claimed or is held for a borrower. */
   readonly assets: bigint;
   readonly accruedAssets: bigint;
   /** The interest in that money. */

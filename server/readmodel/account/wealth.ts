@@ -1,9 +1,12 @@
-import { healthOf, suppliedAssets } from "../../model/market.ts";
+import { findDepositWorth, findUnbackedDebt } from "../../model/depositWorth.ts";
+import { findDepositCash, owedAssets, PRICE_SCALE } from "../../model/market.ts";
 import { netInvestedOf, netValueOf } from "../../model/netValue.ts";
 import { sum } from "../../protocol/bigints.ts";
-import type { FacilityLoan, Portfolio, PortfolioTotal, Wealth } from "../../schemas/money.ts";
+import type { FacilityLoan, Portfolio, PortfolioTotal, Position, Wealth } from "../../schemas/money.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import type { Addresses } from "../../protocol/deployment.ts";
+import { isOlderSystem } from "../../protocol/released.ts";
+import { WAD } from "../../protocol/units.ts";
 import { inTurn, type BlockRow, type View } from "../../chain/events.ts";
 import { withVault } from "../../protocol/currencies.ts";
 import { marketBookOf, marketIds, type MarketBook } from "../markets/books.ts";
@@ -12,6 +15,7 @@ import { ALL } from "../pages.ts";
 import type { TokenFacts, Tokens } from "../tokens.ts";
 import type { AccountBooks } from "./accountBooks.ts";
 import { unknownCostFields, type Entry } from "./entries.ts";
+import type { LoanOwner } from "./loanEvents.ts";
 import type { VaultLedger } from "./vaultEntries.ts";
 
 // What an account has besides its classes, in the vault and in lending markets, and what all of it is worth together.
@@ -19,8 +23,10 @@ import type { VaultLedger } from "./vaultEntries.ts";
 const textOf = (value: bigint | null) => (value === null ? null : String(value));
 
 /** The markets in which an account ever had a position. */
-export async function marketsOf({ db }: View, account: string): Promise<MarketBook[]> {
-  const books = await inTurn(await marketIds(db, { limit: ALL }), (id) => marketBookOf(db, id));
+export async function marketsOf({ db }: View, { account, addresses }: LoanOwner): Promise<MarketBook[]> {
+  const books = await inTurn(await marketIds(db, { limit: ALL }), (id) =>
+    marketBookOf(db, id, isOlderSystem(addresses)),
+  );
   return books.filter((book): book is MarketBook => book?.positions.has(account) === true);
 }
 
@@ -37,12 +43,15 @@ export interface WealthOptions {
 
 type Others = Pick<Portfolio, "vault" | "otherVaults" | "loans" | "facilityLoans" | "wealth">;
 
-/** The parts of a portfolio that are not classes. `totals` are those of its classes. */
-export async function wealthOf(options: WealthOptions, totals: readonly PortfolioTotal[]): Promise<Others> {
+/** The parts of a portfolio that are not classes. */
+export async function wealthOf(
+  options: WealthOptions,
+  { positions, totals }: Pick<Portfolio, "positions" | "totals">,
+): Promise<Others> {
   const { account, head, contracts, tokens, books, facilityLoans } = options;
   const [vaults, loans] = await Promise.all([
     inTurn(books.vaults, (ledger) => vaultPositionOf(options, ledger)),
-    loansOf(options),
+    loansOf(options, positions),
   ]);
   const assets = new Set([...books.entries, ...loans, ...facilityLoans].map(({ asset }) => asset));
   const wealth = await inTurn([...assets], async (asset) => {
@@ -52,6 +61,9 @@ export async function wealthOf(options: WealthOptions, totals: readonly Portfoli
       loans: loans.filter((one) => one.asset === asset),
       facilityLoans: facilityLoans.filter((one) => one.asset === asset),
       entries: books.entries.filter((one) => one.asset === asset),
+      inheritedAssets: sum(
+        books.loans.filter((one) => one.params.loanToken === asset).map((one) => one.inheritedAssets),
+      ),
       cashAssets: await answerOrNull(contracts.classToken(asset).balanceOf(account)),
     };
     return wealthIn(asset, await tokens.factsOf(asset, head), parts);
@@ -100,28 +112,39 @@ async function vaultPositionOf(
   };
 }
 
-async function loansOf(options: WealthOptions): Promise<Portfolio["loans"]> {
+async function loansOf(options: WealthOptions, positions: readonly Position[]): Promise<Portfolio["loans"]> {
   const { account, addresses, books, head, contracts, tokens, markets } = options;
   const found = await inTurn(markets, async (book) => {
     const own = book.positions.get(account)!;
     const { loanToken, collateralToken } = book.params;
-    // Anyone can open a market for an address that is no token, or a false one, and post to it in another's name.
+    // On an older deployment anyone can open a market for a false token, and post to it in another's name.
     if (loanToken !== addresses.asset && !books.entries.some(({ asset }) => asset === loanToken)) return [];
     if ((await answerOrNull(tokens.factsOf(loanToken, head))) === null) return [];
     // The income of collateral stays in the market when the collateral is taken back.
     const incomeAssets = (await answerOrNull(contracts.markets.claimableIncome(book.params, account))) ?? 0n;
-    if (own.supplyShares + own.borrowShares + own.collateralShares + incomeAssets === 0n) return [];
+    if (own.supplyShares + own.borrowShares + own.collateralShares + own.heldAssets + incomeAssets === 0n) return [];
     const collateral = await answerOrNull(tokens.factsOf(collateralToken, head));
-    const { totals, price, ratePerSecondWad } = await marketNow(contracts, book, head.time);
-    const { owedAssets, healthWad } = healthOf(totals, own, { price, lltvWad: book.params.lltv });
+    const now = await marketNow(contracts, book, head.time);
+    const { totals, state, ratePerSecondWad } = now;
+    const debtAssets = owedAssets(totals, own.borrowShares);
+    // The price at which the portfolio counts the posted shares, so that the loan cannot cost more than they are worth.
+    const priceWad = positions.find(({ token }) => token === collateralToken)?.exitPriceWad ?? null;
+    const unbackedAssets = findUnbackedDebt(
+      [{ ...own, owedAssets: debtAssets, incomeAssets }],
+      priceWad === null ? null : (BigInt(priceWad) * PRICE_SCALE) / WAD,
+    );
     return [
       {
         marketId: book.id,
         asset: loanToken,
         symbol: collateral?.symbol ?? "",
-        supplyAssets: String(suppliedAssets(totals, own.supplyShares)),
-        borrowAssets: String(owedAssets),
-        healthWad: textOf(healthWad),
+        supplyAssets: textOf(findDepositWorth(totals, own, now.unbackedAssets)),
+        cashAssets: String(findDepositCash(totals, own, state)),
+        collectedAssets: String(own.collectedAssets),
+        isWindingUp: state.isWindingUp,
+        borrowAssets: String(debtAssets),
+        countedDebtAssets: String(debtAssets - (unbackedAssets ?? 0n)),
+        heldAssets: String(own.heldAssets),
         incomeAssets: String(incomeAssets),
         collateralShares: String(own.collateralShares),
         borrowRateBps: yearlyBps(ratePerSecondWad),
@@ -135,27 +158,32 @@ interface Parts extends Pick<Portfolio, "vault" | "loans"> {
   readonly total: PortfolioTotal | undefined;
   readonly facilityLoans: readonly FacilityLoan[];
   readonly entries: readonly Entry[];
+  readonly inheritedAssets: bigint;
   readonly cashAssets: bigint | null;
 }
 
 /** Adds up what an account has in one token. */
 function wealthIn(asset: string, coin: TokenFacts, parts: Parts): Wealth {
-  const { total, vault, loans, facilityLoans, entries, cashAssets } = parts;
-  const ofLoans = (field: "supplyAssets" | "borrowAssets" | "incomeAssets") =>
-    sum(loans.map((loan) => BigInt(loan[field])));
+  const { total, vault, loans, facilityLoans, entries, inheritedAssets, cashAssets } = parts;
+  const ofLoans = (field: "supplyAssets" | "countedDebtAssets" | "heldAssets" | "incomeAssets") =>
+    sum(loans.map((loan) => BigInt(loan[field] ?? 0)));
   const claimableAssets =
     BigInt(total?.claimableAssets ?? 0) + BigInt(vault?.claimableAssets ?? 0) + ofLoans("incomeAssets");
-  const [lentAssets, debtAssets] = [ofLoans("supplyAssets"), ofLoans("borrowAssets")];
+  const lentAssets = loans.some(({ supplyAssets }) => supplyAssets === null) ? null : ofLoans("supplyAssets");
+  const [heldAssets, debtAssets] = [ofLoans("heldAssets"), ofLoans("countedDebtAssets")];
   const amounts = {
     classAssets: total === undefined ? "0" : total.valueAssets,
     vaultAssets: vault?.valueAssets ?? "0",
-    lentAssets: String(lentAssets),
+    lentAssets: textOf(lentAssets),
+    heldAssets: String(heldAssets),
     claimableAssets: String(claimableAssets),
     debtAssets: String(debtAssets),
     cashAssets: textOf(cashAssets),
     facilityDebtAssets: String(sum(facilityLoans.map(({ owedAssets }) => BigInt(owedAssets)))),
   };
-  const inMarkets = entries.filter(({ product }) => product === "Market");
+  const movedAssets = entries
+    .filter(({ product }) => product === "Market")
+    .map(({ kind, assets, gainAssets }) => (kind === "Liquidated" ? assets - gainAssets : assets));
   return {
     asset,
     assetSymbol: coin.symbol,
@@ -163,8 +191,7 @@ function wealthIn(asset: string, coin: TokenFacts, parts: Parts): Wealth {
     ...amounts,
     netAssets: textOf(netInvestedOf(amounts)),
     netValueAssets: textOf(netValueOf(amounts)),
-    marketInterestAssets: String(
-      lentAssets - debtAssets + sum(inMarkets.map(({ assets, gainAssets }) => assets - gainAssets)),
-    ),
+    marketInterestAssets:
+      lentAssets === null ? null : String(lentAssets + heldAssets - debtAssets + inheritedAssets + sum(movedAssets)),
   };
 }

@@ -8,6 +8,7 @@ import { facilityNameOf } from "../../protocol/deal.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import { hasDealTerms } from "../../protocol/financing/dealTerms.ts";
 import { printable } from "../../protocol/printable.ts";
+import { isOlderSystem } from "../../protocol/released.ts";
 import { ADMIN_ROLE_ID } from "../../protocol/restricted.ts";
 import { findOffice } from "../../protocol/roles.ts";
 import type { Lease } from "../../schemas/leases.ts";
@@ -35,6 +36,7 @@ import { readAgentFacts } from "./agentFacts.ts";
 import { findNewLots, releasableOf, silenceOf, stallOf } from "./chainFacts.ts";
 import { days } from "./duty.ts";
 import { lendingMarketsOf } from "./lendingFacts.ts";
+import { readLoanWork } from "./loanWork.ts";
 
 // Reads what the rules of deadlines need. Most comes from events; no lot is valued and no meter is read.
 
@@ -80,7 +82,8 @@ export async function factsOf(view: View, readers: Readers, pendingCalls: readon
   const units = new Map(await Promise.all(assets.map(unitOf)));
   const currencies = await listedIn(view, deployment.addresses.asset);
   const creation = `${deployment.addresses.markets} ${INTERFACES.markets.getFunction("createMarket").selector}`;
-  const isCreationRestricted = (access.functions.get(creation) ?? ADMIN_ROLE_ID) !== ADMIN_ROLE_ID;
+  const isOlder = isOlderSystem(deployment.addresses);
+  const isCreationRestricted = !isOlder || (access.functions.get(creation) ?? ADMIN_ROLE_ID) !== ADMIN_ROLE_ID;
   const contracts = readers.contractsAfter(head);
   // Other lots, which anyone can register, are in no duty.
   const attested = await listLots(view, { wasAttested: true, isRetired: false });
@@ -108,6 +111,7 @@ export async function factsOf(view: View, readers: Readers, pendingCalls: readon
     oracleSets: await newestOf(view, "telemetry", ["ConfigSet"], []),
     shortOracleBonds: (await bondsOf(view, undefined, [])).filter(({ kind, isMet }) => kind === "oracle" && !isMet),
     lendingMarkets: await lendingMarketsOf(view, { deployment, contracts, lots, isCreationRestricted }, deals),
+    loanWork: isOlder ? [] : await readLoanWork(view, contracts, tokens),
     isBeforeRevision: await tokens.isBeforeRevision(head),
     halt: await haltOf(view),
     silence: leases.some(needsMeters) ? await silenceOf(contracts) : undefined,

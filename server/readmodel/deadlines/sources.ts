@@ -14,6 +14,7 @@ import { factsOf, type Facts, type Readers } from "./facts.ts";
 import { curveDuties, fixingDuties, oracleBondDuties, oracleDuties, ratingDuties } from "./inputs.ts";
 import { endDuties, handOverDuties, invoiceDuties } from "./leases.ts";
 import { pauseDuties } from "./lending.ts";
+import { listLoanDuties } from "./loans.ts";
 import { disputeDuties, evidenceDuties, unbondingDuties } from "./lots.ts";
 import { proposalDuties } from "./offices.ts";
 import { haltDuties, searchDuties, silenceDuties, stalledRentDuties } from "./reports.ts";
@@ -38,6 +39,7 @@ const RULES = [
   listCallDuties,
   stuckDateDuties,
   pauseDuties,
+  listLoanDuties,
   searchDuties,
   haltDuties,
   silenceDuties,

@@ -1,14 +1,17 @@
 import { sum } from "../../protocol/bigints.ts";
 import type { Reserve } from "../../schemas/history.ts";
+import type { Hex } from "../../protocol/bytes.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
+import { isOlderSystem } from "../../protocol/released.ts";
 import type { RequiredContract } from "../../protocol/systemContracts.ts";
 import type { PageAfter } from "../pages.ts";
 import { eventSql } from "../../chain/eventFields.ts";
-import type { BlockRow, View } from "../../chain/events.ts";
+import { inTurn, type BlockRow, type View } from "../../chain/events.ts";
 import { vaultsOf, withVault } from "../../protocol/currencies.ts";
 import { marketFundsOf } from "../compute/funds.ts";
 import { listedIn } from "../currencies.ts";
+import { marketBookOf } from "../markets/books.ts";
 import type { Tokens } from "../tokens.ts";
 import { CREATED, type Created } from "./deals.ts";
 
@@ -141,7 +144,7 @@ function systemOf(deployment: Pick<Deployment, "addresses" | "vaults">, listed: 
   return [
     ...listed.flatMap((token) => [
       { ...own("leases", (view) => leaseParts(view, token)), asset: token },
-      { ...own("markets", (view) => marketParts(view, token)), asset: token },
+      { ...own("markets", (view) => marketParts(view, token, isOlderSystem(addresses))), asset: token },
     ]),
     ...vaultsOf(deployment).map((place) => ({
       kind: "vault" as const,
@@ -200,18 +203,24 @@ async function leaseParts({ db }: View, asset: string): Promise<AskParts> {
 }
 
 /**
- * `lendable` is what suppliers may withdraw now. Interest since the last accrual is not in the totals: it would add the
- * same to supply and debt. `collateralIncome` is income on posted shares that their owners have not claimed; there is
- * one book for each collateral token over all markets.
+ * `lendable` is what suppliers may withdraw or collect now. The totals still have the cash that they have collected, and
+ * count `held` money as lent. Interest since the last accrual is not in them: it would add the same to supply and debt.
+ * `collateralIncome` is income on posted shares that their owners have not claimed; there is one book for each
+ * collateral token over all markets.
  */
-async function marketParts({ db }: View, asset: string): Promise<AskParts> {
+async function marketParts({ db }: View, asset: string, isOlder: boolean): Promise<AskParts> {
   const created = eventSql("markets", "CreateMarket", "e");
-  const { rows } = await db.query<{ id: string; loanToken: string; collateralToken: string }>(
+  const { rows } = await db.query<{ id: Hex; loanToken: string; collateralToken: string }>(
     `select ${created.text("id")} id, ${created.text("params.loanToken")} "loanToken",
        ${created.text("params.collateralToken")} "collateralToken"
      from events e where ${created.is}`,
   );
   const ids = rows.filter(({ loanToken }) => loanToken === asset).map(({ id }) => id);
+  const positions = (await inTurn(ids, (id) => marketBookOf(db, id, isOlder))).flatMap((book) => [
+    ...book!.positions.values(),
+  ]);
+  const collectedAssets = sum(positions.map((position) => position.collectedAssets));
+  const heldAssets = sum(positions.map((position) => position.heldAssets));
   const collaterals = [...new Set(rows.map(({ collateralToken }) => collateralToken))];
   return async ({ markets }) => {
     const [totals, books] = await Promise.all([
@@ -220,7 +229,11 @@ async function marketParts({ db }: View, asset: string): Promise<AskParts> {
     ]);
     const own = books.filter((book) => book.asset === asset);
     return [
-      part("lendable", sum(totals.map((market) => market.totalSupplyAssets - market.totalBorrowAssets))),
+      part(
+        "lendable",
+        sum(totals.map((market) => market.totalSupplyAssets - market.totalBorrowAssets)) - collectedAssets,
+      ),
+      ...(isOlder ? [] : [part("held", heldAssets)]),
       part("collateralIncome", sum(own.map(({ cashAssets }) => cashAssets))),
     ];
   };

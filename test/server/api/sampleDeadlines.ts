@@ -124,7 +124,7 @@ export const SCHEDULED_CALL: ScheduledCall = {
 };
 const valid = { asOfAt: day(0), maxAgeSec: String(days(400)) };
 
-const FACTS: Some<Facts> = {
+export const FACTS: Some<Facts> = {
   addresses: {},
   shortenings: [],
   deals: [
@@ -186,15 +186,11 @@ const FACTS: Some<Facts> = {
   voidings: [],
   shortOracleBonds: [],
   lendingMarkets: [],
+  loanWork: [],
   heldPrices: [{ name: "PriceHeld", at: NOW_AT, args: { leaseId: "2", payee: OPERATOR, untilAt: day(30) } }],
   unbondings: [
     { name: "UnbondingStarted", args: { bondId: `0x01${"1".padStart(62, "0")}`, owner: OPERATOR, unbondsAt: day(14) } },
   ],
-  covers: [day(90), String(2n ** 64n - 1n)].map((expiresAt, index) => ({
-    name: "CoverGiven",
-    args: { lotId: "1", coverIndex: String(index), insurer: account(7), expiresAt },
-  })),
-  losses: [{ name: "LossPending", at: NOW_AT, args: { lossId: id("loss"), lotId: "1" } }],
   officeOf: () => ({ role: "risk", accounts: [OFFICE], delaySec: days(2) }),
   nameOf: (address) => address.slice(0, 8),
   money: (assets) => `${assets} tUSD`,

@@ -38,7 +38,8 @@ describe("the net value", () => {
   const parts = {
     classAssets: "1009",
     vaultAssets: "209",
-    lentAssets: "500",
+    lentAssets: "400",
+    heldAssets: "100",
     claimableAssets: "30",
     cashAssets: "4000",
     debtAssets: "600",
@@ -51,6 +52,7 @@ describe("the net value", () => {
 
   it("is not known without a price or without the cash", () => {
     expect(netValueOf({ ...parts, classAssets: null })).to.equal(null);
+    expect(netValueOf({ ...parts, lentAssets: null })).to.equal(null);
     expect(netValueOf({ ...parts, cashAssets: null })).to.equal(null);
   });
 });
