@@ -11,7 +11,7 @@ import { COST, LOT_BOND, deployBonds, networkHelpers } from "../../contracts/bon
 import { MODEL } from "../../contracts/reports.ts";
 
 // A bad auditor may void a good lot's evidence, because a later attestation repairs that. That alone must not take
-// the operator's bond or the insurer's cover (docs/rules/threats.md). One auditor's key could once do so in one block,
+// the operator's bond (docs/rules/threats.md). One auditor's key could once do so in one block,
 // by voiding a lot's attestation and attesting a copy of its published serial numbers.
 
 const FAR_AT = 2n ** 40n;
@@ -23,7 +23,7 @@ const DEVICES: IdentifiedDevice[] = ["S-000001", "S-000002"].map((serial) => ({
 describe("Findings: an auditor and its accomplice beside an honest lot", () => {
   it("do not have the honest lot found at fault for their copy of it", async () => {
     const w = await networkHelpers.loadFixture(deployBonds);
-    const { registry, bonds, operator, stranger, injured, insurer, prover } = w;
+    const { registry, bonds, operator, stranger, injured, prover } = w;
     const root = identityRootOf(DEVICES);
     await registry.connect(operator).registerLot(1, id(MODEL), DEVICES.length, COST, 1, root);
     const lotId = await registry.lotCount();
@@ -31,7 +31,6 @@ describe("Findings: an auditor and its accomplice beside an honest lot", () => {
     await w.pledge(Number(lotId), injured);
     const bondId = await bonds.lotBondId(lotId);
     await bonds.connect(operator).post(bondId, LOT_BOND);
-    await bonds.connect(insurer).giveCover(lotId, COST / 2n, FAR_AT);
 
     // The attack begins: the stranger copies the serial numbers, and a bad auditor does the rest.
     await registry.connect(stranger).registerSite("0x4e4f", id("NO1"));

@@ -11,14 +11,13 @@ import { attestNow } from "../../contracts/seen.ts";
 const boardsOf = (name: string) =>
   Array.from({ length: 8 }, (_, i) => ({ anchor: identityAnchor(`${name}-00000${i}`), nodeKeyHash: id("key") as Hex }));
 const dates = { raiseUntilAt: at("2027-01-10"), firstPaymentAt: at("2027-02-28") };
-const [LOT, COVER] = [4n, 500_000n * USD];
+const [LOT, COST] = [4n, 500_000n * USD];
 
 /** A facility in funding that lists LOT_1 and LOT, and requires bonds in another token than its own. */
 async function bonded() {
   const w = await enforcementWorld();
-  const { registry, sponsor, mallory: insurer, ethers } = w;
+  const { registry, sponsor, ethers } = w;
   const asset = await ethers.deployContract("MockCoin", [6]); // the bonds' token, not the facility's
-  await asset.mint(insurer, COVER);
   const telemetry = await ethers.deployContract("MockWindows", [3600, 3600]);
   const rates = { unbondingSec: DAY, lotBondBps: 500, oracleBondAssets: 1, proverBountyBps: 1000 };
   const bonds = await ethers.deployContract("Bonds", [
@@ -28,10 +27,10 @@ async function bonded() {
   const [others, own] = [boardsOf("S"), boardsOf("T")];
   await registry.connect(sponsor).registerLot(1, id(MODEL), 8, 1, 1, identityRootOf(others)); // anybody's attested lot
   await registry.attest(3, 2, 2n ** 40n, id("inventory"));
-  await registry.connect(sponsor).registerLot(1, id(MODEL), 8, COVER, 1, identityRootOf(own));
+  await registry.connect(sponsor).registerLot(1, id(MODEL), 8, COST, 1, identityRootOf(own));
   await registry.attest(LOT, 2, 2n ** 40n, id("inventory"));
   await asset.mint(sponsor, 62_500n * USD);
-  for (const a of [sponsor, insurer]) await asset.connect(a).approve(bonds, ethers.MaxUint256);
+  await asset.connect(sponsor).approve(bonds, ethers.MaxUint256);
   await bonds.connect(sponsor).post(await bonds.lotBondId(LOT_1), 37_500n * USD);
   await bonds.connect(sponsor).post(await bonds.lotBondId(LOT), 25_000n * USD);
   const listings = [LOT_1, LOT].map((lotId) => ({ lotId, leaseId: 0n }));
@@ -50,36 +49,15 @@ async function bonded() {
       .connect(sponsor)
       .proveCopy([identifiedLeaf(3n, others, 0)], [identifiedLeaf(LOT, own, 0), identifiedLeaf(LOT, doubled, 0)]);
   };
-  return { ...w, facility, bonds, insurer, bondAsset: asset, draw, duplicate };
+  return { ...w, facility, bonds, bondAsset: asset, draw, duplicate };
 }
 
-describe("Finding: bond and cover were paid to a facility in a token that it cannot move", () => {
+describe("Finding: a bond was paid to a facility in a token that it cannot move", () => {
   it("pays the bond to the treasury", async () => {
     const { facility, bonds, bondAsset, admin, draw, duplicate } = await bonded();
     await draw(LOT, 400_000n * USD);
     await duplicate();
     await bonds.claim(facility);
     expect([await bondAsset.balanceOf(facility), await bondAsset.balanceOf(admin)]).to.deep.equal([0n, 22_500n * USD]);
-  });
-
-  it("sets no cover aside for its loss", async () => {
-    const { bonds, draw, duplicate } = await bonded();
-    await draw(LOT, 400_000n * USD);
-    await duplicate();
-    const [loss] = await bonds.queryFilter(bonds.filters.LossUnmet());
-    await expect(bonds.meetLoss(loss!.args.lossId, 1)).to.be.revertedWithCustomError(bonds, "Bonds_OtherAsset");
-  });
-
-  it("takes no cover for it", async () => {
-    const { facility, bonds, insurer } = await bonded();
-    await expect(bonds.connect(insurer).giveCoverTo(LOT, COVER, at("2028-01-01"), facility))
-      .to.be.revertedWithCustomError(bonds, "Bonds_OtherAsset")
-      .withArgs(facility);
-  });
-
-  it("takes one for a contract that has another token and is no facility", async () => {
-    const { ethers, asset, bonds, insurer } = await bonded();
-    const lender = await ethers.deployContract("MockSeams", [asset]);
-    await expect(bonds.connect(insurer).giveCoverTo(LOT, COVER, at("2028-01-01"), lender)).to.emit(bonds, "CoverGiven");
   });
 });

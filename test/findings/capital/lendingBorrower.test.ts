@@ -1,33 +1,30 @@
 import { expect } from "chai";
-import { id, MaxUint256 } from "ethers";
+import { id } from "ethers";
 import { DAY, HOUR } from "../../contracts/capitalStage.ts";
 import { template } from "./capitalWorld.ts";
-import { GUARDED, lending, show, type Opened, type World } from "./lendingWorld.ts";
+import { lending, outcomeOf, type World } from "./lendingWorld.ts";
+import { marketOf, type Market } from "./marketWorld.ts";
 
-// What an LLTV of 50 % means for an honest borrower. Alice owes 490,000 on a claim of 1,000,000.
+// Small troubles of a deal do not hinder an honest borrower. Alice owes 200,000 on a claim of 1,000,000.
 
-describe("Findings: a borrower at an LLTV of 50 %", function () {
+describe("Findings: a borrower", function () {
   this.timeout(3_600_000);
   let w: World;
-  let market: Opened;
+  let m: Market;
   let back: () => Promise<void>;
 
   before(async () => {
     w = await lending(template(), 2);
-    market = await w.open(GUARDED);
-    expect(await market.borrow(490_000n)).to.equal("ok");
+    m = await marketOf(w);
+    expect([await m.ask(200_000), await m.showAlive(), await m.settle()]).to.deep.equal(["ok", "ok", "ok"]);
     back = await w.mark();
   });
   afterEach(() => back());
 
-  /** Nobody can flag the loan, and Alice can borrow more, take spare shares, or repay and take all. */
+  /** Alice can borrow more, or repay and take all. */
   async function expectFree(): Promise<void> {
-    const [markets, { params, shares }] = [w.markets.connect(w.alice), market];
-    expect(await w.outcome(w.markets.flag(params, w.alice))).to.equal("Market_Healthy");
-    expect(await market.borrow(100n)).to.equal("ok");
-    await markets.withdrawCollateral(params, shares / 1_000n, w.alice, w.alice);
-    await markets.repay(params, 0, MaxUint256, w.alice, "0x");
-    await markets.withdrawCollateral(params, shares - shares / 1_000n, w.alice, w.alice);
+    expect(await m.ask(100)).to.equal("ok");
+    expect(await m.takeAll()).to.include({ shares: m.shares, lostIncome: 0 });
   }
 
   it("is free in an outage of the oracles of a day", async () => {
@@ -35,12 +32,13 @@ describe("Findings: a borrower at an LLTV of 50 %", function () {
     await expectFree();
   });
 
-  it("is free while rent is an hour late", async () => {
+  it("can leave, but not borrow, while late rent traps the cash", async () => {
     const { leaseId } = w.listings[0]!;
     w.facts.isPaying = false;
     await w.until(Number((await w.leases.periodAt(leaseId, 2)).untilAt) + DAY + 2 * HOUR);
     await w.until(Number((await w.leases.receivable(leaseId, 2)).dueAt) + HOUR);
-    await expectFree();
+    expect([await w.state(), await m.ask(100)]).to.deep.equal(["CashTrap", "ClassPrice_NoLoans"]);
+    expect(await m.takeAll()).to.include({ shares: m.shares, lostIncome: 0 });
   });
 
   it("is free a week after the repair of a board", async () => {
@@ -62,31 +60,15 @@ describe("Findings: a borrower at an LLTV of 50 %", function () {
     await expectFree();
   });
 
-  it("keeps all shares of the largest loan for a year, while their payments repay it", async () => {
-    const largest = await w.open(GUARDED);
-    expect(await largest.borrow()).to.equal("ok");
-    for (let month = 0; month < 12; month++) {
-      await w.months(1);
-      await w.liquidateAll([largest]);
-    }
-    expect(await largest.result()).to.include({ lenders: 0, seizedPercent: 0 });
+  it("blocks an unwinding by one unit that it posts for the markets themselves, until they are delisted", async () => {
+    await m.takeAll();
+    await m.own.supplyCollateral(m.params, 1, w.markets, "0x");
+    await w.admit(w.sponsor.address);
+    await w.token.connect(w.alice).transfer(w.sponsor, await w.token.balanceOf(w.alice));
+    await w.tokens[1]!.connect(w.dave).transfer(w.sponsor, await w.tokens[1]!.balanceOf(w.dave));
+    expect(await outcomeOf(w.facility.unwind(), [w.facility])).to.contain("OtherHolders");
+    await w.gate.listHolder(w.markets, false);
+    await w.token.forcedTransfer(w.markets, w.sponsor, 1);
+    expect(await outcomeOf(w.facility.unwind(), [w.facility])).to.equal("ok");
   });
-
-  for (const [tokens, isSold] of [
-    [499_000n, true],
-    [450_000n, false],
-  ] as const)
-    it(`${isSold ? "loses" : "keeps its"} shares on a loan of ${tokens} if a lender takes all idle cash`, async () => {
-      const tight = await w.open({ ...GUARDED, isLone: true });
-      await tight.borrow(tokens);
-      await w.markets.connect(w.erin).withdraw(tight.params, tight.part(1_000_000n - tokens), 0, w.erin, w.erin);
-      await w.wait(16 * DAY);
-      for (let month = 0; month < 3; month++) {
-        await w.liquidateAll([tight]);
-        await w.months(1);
-      }
-      const result = await tight.result();
-      show(tokens, result);
-      expect([result.lenders, result.seizedPercent > 0]).to.deep.equal([0, isSold]);
-    });
 });

@@ -64,28 +64,12 @@ export async function lending(file: object, monthCount: number) {
     w.facts.isPaying = false;
     await w.months(1);
     await w.wait(20 * DAY);
-    for (const { leaseId } of w.listings) await w.leases.declareDefault(leaseId, month);
+    for (const { leaseId } of w.listings)
+      for (let turn = 0; !(await accepted(w.leases.declareDefault(leaseId, month))); turn++) {
+        if (turn === 20) throw new Error(`Lease ${leaseId} reaches no default.`);
+        await w.wait(5 * DAY);
+      }
     await w.appraise();
   };
   return { ...w, fail, lowerIndex, passDark, outcome, mark };
-}
-
-/** Class A's exit value in hundredths of a per cent of its claim, if the index falls by 47 % and all lessees fail. */
-export async function stressedBps(w: World): Promise<number> {
-  const [back, month] = [await w.mark(), w.facts.monthCount];
-  await w.lowerIndex([170, 145, 124, 106]);
-  w.facts.isPaying = false;
-  const live = new Set(w.listings.map(({ leaseId }) => leaseId));
-  for (let turn = 0; live.size > 0; turn++) {
-    if (turn === 12) throw new Error("no default");
-    await w.months(1);
-    await w.wait(15 * DAY);
-    for (const leaseId of live)
-      for (let period = month; period < w.facts.monthCount; period++)
-        if (await accepted(w.leases.declareDefault(leaseId, period))) live.delete(leaseId);
-  }
-  await w.appraise();
-  const bps = Number(await w.coverBps(0));
-  await back();
-  return bps;
 }

@@ -5,7 +5,7 @@ import { accepted } from "../../contracts/dealFileWorld.ts";
 import { held, shipped, template } from "./capitalWorld.ts";
 import { show } from "./lendingWorld.ts";
 
-// All of tranche A is posted, and secures a loan of 45 % until its last payment date.
+// All of tranche A is posted, and secures a loan of 45 % that its income repays.
 
 const sized = (gpus: number, cost: string, rentPerGpuHour: string, principal: string) => {
   const file = template();
@@ -27,18 +27,18 @@ describe("Posted shares at the bounds of size and time", function () {
     it(name, async () => {
       const w = await held(file, 1);
       const { markets, token, facility, asset, alice, erin } = w;
-      const market = { ...w.market, lltv: 5n * 10n ** 17n };
-      await markets.enableLltv(market.lltv);
-      await markets.createMarket(market);
+      const { market } = w;
       await asset.mint(w.lessees[0]!, 10n ** 12n * w.one);
       const [shares, claimAssets] = [await token.totalSupply(), await facility.claimAssets(0)];
       await markets.connect(erin).supply(market, claimAssets, 0, erin, "0x");
       await markets.connect(alice).supplyCollateral(market, shares, alice, "0x");
       await markets.connect(alice).borrow(market, (claimAssets * 45n) / 100n, 0, alice, alice);
+      await w.showAlive();
+      await markets.settleLoan(market, alice);
       let leastBps = 10_000n;
       for (let month = 1; month < monthCount; month++) {
         await w.months(1);
-        await accepted(markets.flag(market, alice));
+        await markets.repayFromIncome(market, alice);
         await accepted(markets.connect(alice).claimIncome(market, alice, alice));
         const bps = (await facility.claimAssets(0)) === 0n ? leastBps : await w.coverBps(0);
         if (bps < leastBps) leastBps = bps;
@@ -46,7 +46,6 @@ describe("Posted shares at the bounds of size and time", function () {
       await markets.connect(alice).withdrawCollateral(market, shares, alice, alice);
       await markets.connect(erin).withdraw(market, 0, claimAssets * 10n ** 6n, erin, erin);
       show({ leastBps, state: await w.state(), leftUnits: await asset.balanceOf(markets) });
-      expect(await markets.queryFilter(markets.filters.Flag())).to.have.length(0);
       expect(await facility.claimAssets(0)).to.equal(0n);
       expect(await asset.balanceOf(markets)).to.be.below(w.one / 1_000n);
       expect(await asset.balanceOf(facility)).to.equal(await facility.ledgerAssets());

@@ -43,6 +43,8 @@ function endings(decimalCount: number): void {
     await markets.connect(stranger).supply(market, 1_000_000n * unit, 0, stranger, "0x");
     await markets.connect(alice).claimIncome(market, alice, alice);
     await markets.connect(alice).borrow(market, 440_000n * unit, 0, alice, alice);
+    for (let day = 0; day < 4; day++) await w.pass(1);
+    expect(await markets.queryFilter(markets.filters.PayOut())).to.have.length(1);
 
     const exchange = (await w.ethers.getContractAt("ShareExchange", w.addresses.exchange)).connect(alice);
     await w.asset.connect(bob).approve(exchange, MaxUint256);
@@ -110,7 +112,6 @@ function endings(decimalCount: number): void {
     await loan.facility.declareCoverage(1, (Math.floor((await w.time.latest()) / DAY) - 2) * DAY);
     await (await seatAgent(w, loan.facility, w.operator)).call("releaseLost", 1, MaxUint256);
     await w.registry.connect(w.operator).retireLot(1);
-    expect(await w.pass(1)).not.to.include("flag");
     await w.months(4, 6);
     await expectWhole();
   });

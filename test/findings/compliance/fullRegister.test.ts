@@ -11,7 +11,7 @@ describe("Findings: posted shares of a class whose register is full", () => {
     const { ethers, alice, bob, carol, asset, gate, token } = w;
     const markets = await ethers.deployContract("Markets", [await w.manager.getAddress()]);
     const irm = await ethers.deployContract("KinkedRate", [0n, 10n ** 16n, 10n ** 17n, 9n * 10n ** 17n]);
-    const lltv = 8n * 10n ** 17n;
+    const lltv = 5n * 10n ** 17n;
     await markets.enableIrm(irm);
     await markets.enableLltv(lltv);
     await gate.listHolder(markets, true);

@@ -11,16 +11,13 @@ async function lendingShares() {
   const markets = await ethers.deployContract("Markets", [await w.manager.getAddress()]);
   const irm = await ethers.deployContract("KinkedRate", [0n, 10n ** 16n, 10n ** 17n, 9n * 10n ** 17n]);
   const oracle = await ethers.deployContract("MockSeams", [asset]);
-  const lltv = 8n * 10n ** 17n;
+  const lltv = 5n * 10n ** 17n;
   await markets.enableIrm(irm);
   await markets.enableLltv(lltv);
   await gate.listHolder(markets, true);
   const params = { loanToken: token, collateralToken: asset, oracle, irm, lltv };
   // The contracts may also refuse the market, which is just as safe.
-  await markets
-    .connect(w.mallory)
-    .createMarket(params)
-    .catch(() => undefined);
+  await markets.createMarket(params).catch(() => undefined);
   await issuer.mint(alice.address, 1000n * USD);
   await token.connect(alice).approve(markets, ethers.MaxUint256);
   return { ...w, markets, params };

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { US, USD } from "../../contracts/facilityWorld.ts";
-import { createPosted, PAR } from "../../contracts/postedWorld.ts";
+import { createPosted } from "../../contracts/postedWorld.ts";
 import { setUpOnce } from "../../contracts/setUpOnce.ts";
 
 // Posted shares remain their owner's, under the same rules as in its wallet. A holder who may not transfer them cannot
@@ -24,12 +24,12 @@ describe("Findings: shares that are posted in a market", () => {
       "it is locked up": () => w.gate.ruleClass(w.token, { ...NO_LIMITS, homeLockUpSec: 1e6, maxHolderCount: 0 }),
     };
     for (const [cause, happen] of Object.entries(causes)) {
-      it(`are not borrowed against, to be left to an accomplice: ${cause}`, async () => {
+      it(`are not borrowed against, also not by an accomplice: ${cause}`, async () => {
         const { markets, params, alice, mallory } = w;
         await markets.connect(alice).setAuthorization(mallory, true);
         await happen();
         for (const caller of [alice, mallory]) {
-          await expect(markets.connect(caller).borrow(params, 799n * USD, 0, alice, mallory))
+          await expect(markets.connect(caller).borrow(params, 499n * USD, 0, alice, alice))
             .to.be.revertedWithCustomError(markets, "Market_MayNotSend")
             .withArgs(w.id, alice.address);
         }
@@ -96,16 +96,6 @@ describe("Findings: shares that are posted in a market", () => {
       expect(await markets.claimableIncome(params, carol)).to.equal(incomes[0]! + incomes[1]!);
     });
 
-    it("keep their flag, and are liquidated wherever they are", async () => {
-      const { markets, params, id, oracle, alice, bob, carol } = w;
-      await oracle.setPrice(PAR / 4n);
-      await markets.flag(params, alice);
-      const flaggedAt = await markets.flaggedAt(id, alice);
-      await markets.connect(carol).recover(params, alice);
-      expect([await markets.flaggedAt(id, alice), await markets.flaggedAt(id, carol)]).to.deep.equal([0n, flaggedAt]);
-      await markets.connect(bob).liquidate(params, carol, USD, 0, "0x");
-    });
-
     it("are its own again once it is readmitted", async () => {
       const { markets, params, token, alice, carol } = w;
       await token.readmit(alice.address);
@@ -113,26 +103,24 @@ describe("Findings: shares that are posted in a market", () => {
         markets,
         "Market_NotLost",
       );
-      await markets.connect(alice).withdrawCollateral(params, USD, alice, alice);
+      await markets.connect(alice).repayAndWithdraw(params, USD, alice, alice);
     });
   });
 
   describe("where the class's register is full", () => {
-    it("nobody new comes into it by shares that another posted for it, or by a liquidation", async () => {
-      const { markets, params, gate, token, oracle, alice, bob, carol } = w;
+    it("nobody new comes into it by shares that another posted for it, or by a repayment", async () => {
+      const { markets, params, gate, token, alice, bob, carol } = w;
       await gate.ruleClass(token, { ...NO_LIMITS, maxHolderCount: 3 }); // Alice, Bob, the market
       await expect(markets.connect(bob).supplyCollateral(params, 1, carol, "0x")).to.be.revertedWithCustomError(
         markets,
         "Market_MayNotHold",
       );
       await markets.connect(bob).supplyCollateral(params, 1, alice, "0x"); // she is in it
-      await markets.connect(alice).borrow(params, 700n * USD, 0, alice, alice);
-      await oracle.setPrice(PAR / 2n);
-      await expect(markets.connect(carol).liquidate(params, alice, USD, 0, "0x")).to.be.revertedWithCustomError(
+      await markets.connect(alice).borrow(params, 400n * USD, 0, alice, alice);
+      await expect(markets.connect(alice).repayAndWithdraw(params, USD, alice, carol)).to.be.revertedWithCustomError(
         token,
         "ClassToken_TooManyHolders",
       );
-      expect(await markets.returningTo()).to.equal(w.ethers.ZeroAddress);
     });
 
     it("what a lost wallet had posted comes back to its owner too", async () => {
@@ -165,8 +153,10 @@ describe("Findings: shares that are posted in a market", () => {
 
   it("are no loan token of any market", async () => {
     const { markets, params, token, asset } = w;
-    await expect(markets.createMarket({ ...params, loanToken: token, collateralToken: asset }))
-      .to.be.revertedWithCustomError(markets, "Market_LendsShares")
-      .withArgs(await token.getAddress());
+    await expect(markets.createMarket({ ...params, loanToken: token, collateralToken: asset })).to.revert(w.ethers);
+    await expect(markets.createMarket({ ...params, loanToken: token })).to.be.revertedWithCustomError(
+      markets,
+      "Market_IncomeNotLoanToken",
+    );
   });
 });

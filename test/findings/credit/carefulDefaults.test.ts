@@ -3,17 +3,12 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { id } from "ethers";
 import { readDeployment } from "../../../server/cli/commandContext.ts";
-import { notesOf } from "../../../server/cli/deploy/facilityDefaults.ts";
-import { governanceOf } from "../../../server/cli/govern/authority.ts";
-import { collateralRiskOf, defaultClassesOf } from "../../../server/deploy/facility.ts";
 import { dealTemplate } from "../../../server/model/deal/template.ts";
-import { parseDeal } from "../../../server/model/dealFile.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { referenceDayOf } from "../../../server/protocol/financing/referenceDay.ts";
 import { DAY_SEC, YEAR_SEC } from "../../../server/protocol/seconds.ts";
 import { gpuModel } from "../../../world/catalogue.ts";
 import { signQuotes } from "../../../world/quotes.ts";
-import { shipped } from "../../contracts/dealFileWorld.ts";
 import { runHere } from "../../worlds/commands.ts";
 import { startDeployed } from "../../worlds/deployed.ts";
 
@@ -29,13 +24,13 @@ describe("Findings: what a new facility exposes lenders to", function () {
   const file = (name: string) => join(world.folder, name);
   const contracts = () => contractsAt(world.deployment.addresses, world.cast.admin.connect(world.provider));
 
-  /** Creates a loan with a class A of 36 months, and a thin class B of so many. */
-  function attempt(termMonths: number, ...flags: string[]) {
+  /** Creates a loan with a class A of 36 months, and a thin class B. */
+  function attempt(...flags: string[]) {
     const template = dealTemplate("2026-03-01");
     const senior = template.classes[0]!;
     const classes = [
       { ...senior, principal: "5,600,000" },
-      { ...senior, name: "B", principal: "400,000", termMonths },
+      { ...senior, name: "B", principal: "400,000" },
     ];
     writeFileSync(file("deal.json"), JSON.stringify({ ...template, ownership: "loan", classes, fees: [] }));
     const { admin, sponsor } = world.cast;
@@ -47,8 +42,8 @@ describe("Findings: what a new facility exposes lenders to", function () {
     const line = `facility --deal deal.json --sponsor ${sponsor.address} --state state.json --json`;
     return runHere(world.folder, variables, [...line.split(" "), ...flags]);
   }
-  async function create(termMonths: number, ...flags: string[]) {
-    const outcome = await attempt(termMonths, ...flags);
+  async function create(...flags: string[]) {
+    const outcome = await attempt(...flags);
     expect(outcome.code, outcome.said).to.equal(0);
     return outcome;
   }
@@ -59,13 +54,6 @@ describe("Findings: what a new facility exposes lenders to", function () {
     await send(registry.registerSite("0x5553", id("grid")));
     await send(registry.registerLot(1, id(MODEL.name), 256, 10n ** 13n, TODAY_AT, id("boards")));
     return ["--lots", "1"];
-  }
-  /** The indexes of the classes that have a market on the chain. */
-  async function exposed() {
-    const { markets } = contracts();
-    const { classTokens } = readDeployment(file("deployment.json")).facilities[0]!;
-    const opened = await markets.queryFilter(markets.filters.CreateMarket());
-    return opened.map(({ args }) => classTokens.indexOf(args[1].collateralToken));
   }
   async function fix(day: number, rateCents: number) {
     const { computeIndex } = contracts();
@@ -91,62 +79,21 @@ describe("Findings: what a new facility exposes lenders to", function () {
   });
   after(() => world.stop());
 
-  it("is only the most senior class, and no thin one", async () => {
-    expect((await create(36, ...(await listedLot()))).said).to.contain("unless --add-classes names them: B.");
-    expect(await exposed()).to.deep.equal([0]);
+  it("is only the most senior class, and nothing before the risk manager creates its market", async () => {
+    await create(...(await listedLot()));
+    const { classTokens, markets } = readDeployment(file("deployment.json")).facilities[0]!;
+    expect(markets.map(({ collateralToken }) => classTokens.indexOf(collateralToken))).to.deep.equal([0]);
+    expect(await contracts().markets.queryFilter(contracts().markets.filters.CreateMarket())).to.deep.equal([]);
   });
 
-  it("is no class if a junior matures first, because a gift would count for A and be paid to B", async () => {
-    expect((await create(18, ...(await listedLot()))).said).to.contain("matures before a senior");
-    expect(await exposed()).to.deep.equal([]);
-  });
-
-  it("is no class of a deal with rent by the hour, whose value rests on its hardware alone", () => {
-    const classesOf = (name: string) => defaultClassesOf(parseDeal(name, shipped(name)).content);
-    expect([classesOf("crusoe-2023"), classesOf("xai-2026")]).to.deep.equal([[], [0]]);
-  });
-
-  it("stays the most senior class on mixed evidence classes, with a note while a class has a market", async () => {
-    const template = dealTemplate("2026-03-01");
-    const lots = [1, 2].map((evidenceClass) => ({ ...template.lots[0], name: `lot ${evidenceClass}`, evidenceClass }));
-    const deal = parseDeal("deal", { ...template, lots }).content;
-    const governance = await governanceOf(world.deployment, world.provider);
-    const isNoted = async (classIndexes: number[]) =>
-      (await notesOf(governance, deal, { classIndexes, referenceDaysAt: new Map() })).join().includes("mixed evidence");
-    expect([defaultClassesOf(deal), await isNoted([0]), await isNoted([])]).to.deep.equal([[0], true, false]);
-  });
-
-  it("is no class of a facility without listed lots, where a sham lease would raise the price", async () => {
-    expect((await attempt(36)).said).to.contain("would list no lots");
-    // Such a facility can still come from elsewhere, and be completed with --created.
-    expect(defaultClassesOf(parseDeal("deal", dealTemplate("2026-03-01")).content, false)).to.deep.equal([]);
-  });
-
-  it("is no class whose balloon exceeds the hardware's exit value at maturity, however that is written", () => {
-    const template = dealTemplate("2026-03-01");
-    const riskOf = (file: object) => collateralRiskOf(parseDeal("deal", file).content);
-    const riskWith = (terms: object, paymentFrequency = "monthly") =>
-      riskOf({ ...template, paymentFrequency, classes: [{ ...template.classes[0], ...terms }] });
-    expect(riskOf(shipped("xai-2026-balloon"))).to.contain("exceeds the hardware's exit value");
-    expect(riskWith({ amortisation: "Balloon" })).to.match(/balloon of 6,500,000 exceeds .* 2,393,150\./);
-    for (const frequency of ["monthly", "quarterly"]) {
-      expect(riskWith({ balloon: "2,450,000" }, frequency)).to.contain("balloon");
-      expect(riskWith({ balloon: "2,350,000" }, frequency)).to.equal(undefined);
-    }
-  });
-
-  it("includes the senior classes that a flag adds, and never the residual class", async () => {
-    expect((await attempt(36, "--add-classes", "Residual")).said).to.contain("no senior tranche of the deal");
-    expect((await create(36, "--add-classes", "B", ...(await listedLot()))).said).to.contain(
-      "more risk than usual with these tranches: B.",
-    );
-    expect(await exposed()).to.deep.equal([0, 1]);
+  it("is no facility without listed lots, where a sham lease would raise the price", async () => {
+    expect((await attempt()).said).to.contain("would list no lots");
   });
 
   it("has a book value that follows a live index down", async () => {
     const { valuation } = contracts();
     await fix(-3, 200);
-    expect((await create(36, ...(await listedLot()))).said).to.not.contain("follows no rent index");
+    expect((await create(...(await listedLot()))).said).to.not.contain("follows no rent index");
     await fix(-2, 140);
     await fix(-1, 100);
     expect(Number(await valuation.bookAssets(1))).to.be.within(4.9e12, 5.1e12);
@@ -158,13 +105,13 @@ describe("Findings: what a new facility exposes lenders to", function () {
   it("follows no index whose publishers have stopped, and says so", async () => {
     await fix(-1, 200);
     await world.provider.send("evm_mine", [TODAY_AT + 5 * DAY_SEC]);
-    expect((await create(36, ...(await listedLot()))).said).to.contain(`${MODEL.name} follows no rent index`);
+    expect((await create(...(await listedLot()))).said).to.contain(`${MODEL.name} follows no rent index`);
     const { referenceWad, residualBps } = await contracts().valuation.curve(id(MODEL.name));
     expect([referenceWad, residualBps.length > 0]).to.deep.equal([0n, true]);
   });
 
   it("has the lending rates that the rules state", async () => {
-    await create(36, "--add-classes", "A", ...(await listedLot()));
+    await create(...(await listedLot()));
     const market = readDeployment(file("deployment.json")).facilities[0]!.markets[0]!;
     const model = contracts().rateModel(market.irm);
     const page = readFileSync(join(import.meta.dirname, "../../../docs/rules/capital.md"), "utf8").replace(/ +/g, " ");

@@ -11,9 +11,9 @@ async function createPosted() {
   const { ethers, alice, asset, gate, token, issuer } = w;
   const markets = await ethers.deployContract("Markets", [await w.manager.getAddress()]);
   const irm = await ethers.deployContract("KinkedRate", [0n, 10n ** 16n, 10n ** 17n, 9n * 10n ** 17n]);
-  const oracle = await ethers.deployContract("MockSeams", [asset]);
-  const lltv = 8n * 10n ** 17n;
-  await oracle.setPrice(10n ** 36n);
+  const oracle = await ethers.deployContract("MockPrice");
+  const lltv = 5n * 10n ** 17n;
+  await oracle.set(10n ** 36n, true);
   await markets.enableIrm(irm);
   await markets.enableLltv(lltv);
   await gate.listHolder(markets, true);
@@ -23,7 +23,7 @@ async function createPosted() {
   await token.connect(alice).approve(markets, ethers.MaxUint256);
   await markets.connect(alice).supplyCollateral(params, 1000n * USD, alice, "0x");
   await issuer.accrue(50n * USD, 0);
-  return { ...w, markets, params };
+  return { ...w, markets, oracle, params };
 }
 
 describe("A market with the collateral of a frozen account", () => {
@@ -59,6 +59,23 @@ describe("A market with the collateral of a frozen account", () => {
     await markets.connect(alice).borrow(params, 500n * USD, 0, alice, alice);
     await gate.freeze(alice.address, true);
     await expect(markets.connect(alice).repayFromIncome(params, alice)).to.emit(markets, "Repay");
+  });
+
+  it("pays out no held money, which repays the debt after a week, and lets no friend buy the shares free", async () => {
+    const { markets, oracle, params, alice, bob, gate, asset, ethers, networkHelpers } = await createPosted();
+    await asset.connect(bob).approve(markets, ethers.MaxUint256);
+    await markets.connect(bob).supply(params, 1000n * USD, 0, bob, "0x");
+    await markets.connect(alice).borrow(params, 400n * USD, 0, alice, alice);
+    await markets.connect(alice).setAuthorization(bob, true);
+    await oracle.setAlive(2n ** 40n);
+    await gate.freeze(alice.address, true);
+    for (const call of [
+      () => markets.settleLoan(params, alice),
+      () => markets.connect(bob).repayAndWithdraw(params, USD, alice, bob),
+    ])
+      await expect(call()).to.be.revertedWithCustomError(markets, "Market_MayNotSend");
+    await networkHelpers.time.increase(7 * DAY);
+    await expect(markets.settleLoan(params, alice)).to.emit(markets, "TakeBack");
   });
 
   it("an amount that was frozen in the wallet does not leave through the market: it comes back first", async () => {

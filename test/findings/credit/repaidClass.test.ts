@@ -20,11 +20,7 @@ describe("Findings: a loan on a class that was repaid", () => {
     expect((await valuation.classValue(deal1.facility, A)).exitAssets).to.equal(0n);
 
     const earned = await markets.claimableIncome(senior.params, alice);
-    for (const call of [
-      () => markets.connect(bob).repayFromIncome(senior.params, alice),
-      () => markets.connect(bob).liquidate(senior.params, alice, 1, 0, "0x"),
-    ])
-      await call().catch(() => undefined);
+    await markets.connect(bob).repayFromIncome(senior.params, alice);
     const { supplyShares } = await markets.position(senior.id, erin);
     const left = await markets
       .connect(erin)

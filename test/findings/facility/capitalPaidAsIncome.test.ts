@@ -20,7 +20,7 @@ import { at, DAY } from "../../contracts/facilityWorld.ts";
 import { MODEL } from "../../contracts/reports.ts";
 
 // Money that takes the place of collateral is the seniors' before it is the residual class's. The fee that replaces all
-// future rent of a lease, and the bond and cover that replace a frozen lot, once went to the residual class as one
+// future rent of a lease, and the bond that replaces a frozen lot, once went to the residual class as one
 // month's excess, and the seniors kept their whole claim without what had secured it.
 
 describe("Finding: what replaced the collateral went to the residual class as income", () => {
@@ -59,9 +59,9 @@ describe("Finding: what replaced the collateral went to the residual class as in
     await expectSeniorsFirst(w, 85_000n * unit); // a whole month's rent
   });
 
-  it("an insurer's cover, for a board that the operator doubled on purpose", async () => {
+  it("the operator's bond, for a board that the operator doubled on purpose", async () => {
     const w = await enforcementWorld();
-    const { facility, registry, asset, sponsor, unit, bob: insurer, networkHelpers } = w;
+    const { facility, registry, asset, sponsor, unit, bob, networkHelpers } = w;
     const bonds = await new Bonds__factory(w.admin).deploy(w.registryAdmin, {
       asset,
       registry,
@@ -74,28 +74,25 @@ describe("Finding: what replaced the collateral went to the residual class as in
     });
     const boardsOf = (...names: string[]) =>
       names.map((name) => ({ anchor: identityAnchor(name), nodeKeyHash: id("a node's key") as Hex }));
-    const [other, insured, doubled] = [
+    const [other, bonded, doubled] = [
       boardsOf("S-000001", "S-000002"),
       boardsOf("S-000003", "S-000004"),
       boardsOf("S-000003", "S-000002"),
     ];
     const own = registry.connect(sponsor);
-    for (const boards of [other, insured])
+    for (const boards of [other, bonded])
       await own.registerLot(1, id(MODEL), 2, 1_250_000n * unit, 1, identityRootOf(boards));
     for (const lotId of [3, 4]) await registry.attest(lotId, 3, 2n ** 40n, id("inventory"));
     await own.offerLien(4, facility);
     await facility.connect(sponsor).draw(4, 1_000_000n * unit);
     await facility.startPerforming();
-    await asset.connect(insurer).approve(bonds, 800_000n * unit);
-    await bonds.connect(insurer).giveCover(4, 800_000n * unit, at("2028-01-01"));
+    await asset.connect(bob).approve(bonds, 800_000n * unit);
+    await bonds.connect(bob).post(await bonds.lotBondId(4), 800_000n * unit);
 
     await networkHelpers.time.increaseTo(await facility.paymentAt(0));
     await own.swapDevices(4, identityRootOf(doubled));
     await bonds.connect(sponsor).proveDuplicate(identifiedLeaf(3n, other, 1), identifiedLeaf(4n, doubled, 1));
-    const [unmet] = await bonds.queryFilter(bonds.filters.LossUnmet());
-    await bonds.meetLoss(unmet!.args.lossId, 1);
-    // The money may come another way.
-    await bonds.claim(facility).catch(() => undefined);
+    await bonds.claim(facility);
     await facility.sync().catch(() => undefined);
     await facility.distribute();
     expect(await registry.isFrozen(4)).to.equal(true);

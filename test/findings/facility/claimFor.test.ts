@@ -11,7 +11,7 @@ describe("claimFor a contract", () => {
     await w.perform();
     const markets = await w.ethers.deployContract("Markets", [await w.manager.getAddress()]);
     const irm = await w.ethers.deployContract("KinkedRate", [0n, 10n ** 16n, 10n ** 17n, 9n * 10n ** 17n]);
-    const lltv = 8n * 10n ** 17n;
+    const lltv = 5n * 10n ** 17n;
     await markets.enableIrm(irm);
     await markets.enableLltv(lltv);
     await w.gate.listHolder(markets, true);

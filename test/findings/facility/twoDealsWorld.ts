@@ -76,7 +76,7 @@ export async function twoDealsWorld(...given: Parameters<typeof keeperWorld>) {
     estimateGas: (request: TransactionRequest) => admin.estimateGas(request),
     sendTransaction: (request: TransactionRequest) => admin.sendTransaction({ ...request, gasLimit: 12_000_000 }),
   });
-  const start = () => startKeeper(contracts, deployment, { isWarden: true, capital: admin.address });
+  const start = () => startKeeper(contracts, deployment, { isWarden: true });
   let [keeper, renewedAt] = [start(), 0];
 
   /** Takes a turn of the keeper, and returns its verbs. */

@@ -34,9 +34,7 @@ describe("Batches that are executed after a fire", function () {
     const { calls, batch } = await w.save(safe.address, "invest lend --amount 500000");
     expect(batch).to.match(/dry.run/);
     await burn();
-    expect((await w.run(safe.address, "invest lend --amount 500000 --dry-run")).text).to.match(
-      /paused.*no usable price/s,
-    );
+    expect((await w.run(safe.address, "invest lend --amount 500000 --dry-run")).code).not.to.equal(0);
     const had = await loan.cashOf(w.stranger);
     await accepted(safe.execute(calls));
     await w.run(w.stranger, "invest withdraw --amount all");

@@ -3,7 +3,7 @@ import { capitalFixture } from "../../contracts/capitalFixture.ts";
 import { A, DAY } from "../../contracts/capitalStage.ts";
 
 // No lease between an operator and an unrated lessee may prevent an appraisal. A termination fee of 2^128 - 1 once did
-// so for good, which blocked all liquidations.
+// so for good, which left its shares without a value.
 
 describe("Findings: a fee that no appraisal can count", () => {
   it("the facility is still appraised, and its senior class has a price, after it was invoiced", async () => {

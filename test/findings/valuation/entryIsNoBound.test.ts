@@ -1,16 +1,13 @@
 import { expect } from "chai";
-import { MaxUint256 } from "ethers";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import { capitalFixture, type CapitalFixture } from "../../contracts/capitalFixture.ts";
 import { A, DAY, HOUR, R, UNIT } from "../../contracts/capitalStage.ts";
 import { at } from "../../contracts/facilityWorld.ts";
 import { setUpOnce } from "../../contracts/setUpOnce.ts";
 
-// An entry value is neither the most nor the least that a class will get, so no safety may rest on it. Shares that
-// prepaid rent would pay had an entry value of 0, and were liquidated for nothing.
+// An entry value is neither the most nor the least that a class will get, so no safety may rest on it.
 
 const ALL = 2n ** 90n;
-const PAR = 10n ** 36n;
 
 describe("Findings: an entry value that was taken for a bound", () => {
   let w: CapitalFixture;
@@ -24,21 +21,6 @@ describe("Findings: an entry value that was taken for a bound", () => {
     for (const one of cents) await w.reprice(one);
   };
   const readEntry = async () => (await w.valuation.classValue(w.deal1.facility, R)).entryAssets;
-
-  describe("of 0", () => {
-    it("starts a liquidation at the class's claim, and writes nothing off before 24 steps", async () => {
-      const { markets, residual, carol, dave } = w;
-      await w.indebt();
-      await crash(176, 155, 137, 121);
-      expect(await (await w.oracleOf(residual)).entryPrice()).to.equal(0n);
-      const bid = markets.connect(carol).bid(residual.params, dave, ALL, 0, (PAR * 97n) / 100n, MaxUint256);
-      await expect(bid).to.be.revertedWithCustomError(markets, "Market_PriceAbove");
-      await w.lowerToExit(residual, dave.address);
-      expect(await markets.queryFilter(markets.filters.Step())).to.have.length(24);
-      await markets.connect(carol).liquidate(residual.params, dave, ALL, 0, "0x");
-      expect((await markets.market(residual.id)).totalBorrowAssets).to.equal(0n);
-    });
-  });
 
   it("is below the claim of a senior class that lacks a little, and above its exit value by the fees", async () => {
     const { valuation, deal2 } = w;

@@ -8,7 +8,6 @@ import { repayInEnforcement } from "../credit/enforcedLoan.ts";
 // An entry value must count what will reach a class, and nothing else. It once counted lots that go back to their
 // operator, and left out what lessees owe for lots that were sold.
 
-const may = (call: Promise<unknown>) => call.catch(() => undefined);
 const today = async (w: CapitalFixture) => Math.floor((await w.networkHelpers.time.latest()) / DAY) * DAY;
 
 const readValue = (w: CapitalFixture) => w.valuation.classValue(w.deal1.facility, R);
@@ -54,19 +53,6 @@ describe("Findings: an entry value that is not what the class will get", () => {
     w.lotIds[0]!.pop();
     await w.appraise();
     expect((await readValue(w)).entryAssets).to.be.at.least(entryAssets - 8_000n * UNIT);
-  });
-
-  it("shares with a claim on damages are not taken for nothing, without a step", async () => {
-    const w = await capitalFixture();
-    const { markets, residual, dave, carol } = w;
-    await w.indebt();
-    const pay = await sold(w);
-    const had = await w.asset.balanceOf(carol);
-    await may(markets.connect(carol).liquidate(residual.params, dave, 2n ** 90n, 0, "0x"));
-    await pay();
-    const { exitAssets } = await w.valuation.classValue(w.deal1.facility, R);
-    const taken = ((await w.deal1.tokens[R]!.balanceOf(carol)) * exitAssets) / (200_000n * UNIT);
-    expect(taken, "exit value of the shares taken").to.be.at.most(2n * (had - (await w.asset.balanceOf(carol))));
   });
 
   it("the exit value after the payment of damages is no more than the entry value before it", async () => {

@@ -1,8 +1,15 @@
 import { expect } from "chai";
 import { ZeroAddress } from "ethers";
+import type { ClassPrice } from "../../../types/index.ts";
 import { capitalFixture } from "../../contracts/capitalFixture.ts";
 import { raised } from "../../contracts/capitalRaise.ts";
-import { B, R, UNIT } from "../../contracts/capitalStage.ts";
+import { A, B, R, UNIT } from "../../contracts/capitalStage.ts";
+
+/** Neither a loan nor the feed has a price. */
+async function expectNoPrice(source: ClassPrice): Promise<void> {
+  await expect(source.price()).to.be.revertedWithCustomError(source, "ClassPrice_NoLoans");
+  await expect(source.latestRoundData()).to.be.revertedWithCustomError(source, "ClassPrice_NotDrawn");
+}
 
 async function fallen() {
   const w = await capitalFixture();
@@ -17,12 +24,12 @@ describe("Findings: escrow counted at par, although the sponsor could turn it in
   it("lends nothing on a class until the draws are over", async () => {
     const w = await capitalFixture();
     const { facility, draw } = await raised(w, [1_250_000n]);
-    const source = await w.ethers.deployContract("ClassPrice", [w.valuation, facility, B, ZeroAddress]);
-    await expect(source.price()).to.be.revertedWithCustomError(source, "ClassPrice_NotDrawn");
+    const source = await w.ethers.deployContract("ClassPrice", [w.valuation, facility, A, ZeroAddress]);
+    await expectNoPrice(source);
     await facility.startFunding();
     await draw(4, 1n);
     await w.valuation.appraise(facility, [4]);
-    await expect(source.price()).to.be.revertedWithCustomError(source, "ClassPrice_NotDrawn");
+    await expectNoPrice(source);
     await facility.connect(w.sponsor).startPerforming();
     expect(await source.price()).to.be.above(0n);
   });
@@ -30,9 +37,9 @@ describe("Findings: escrow counted at par, although the sponsor could turn it in
   it("lends nothing during the draws of a facility whose terms list nothing", async () => {
     const w = await capitalFixture();
     const { facility } = await raised(w, []);
-    const source = await w.ethers.deployContract("ClassPrice", [w.valuation, facility, B, ZeroAddress]);
+    const source = await w.ethers.deployContract("ClassPrice", [w.valuation, facility, A, ZeroAddress]);
     await facility.startFunding();
-    await expect(source.price()).to.be.revertedWithCustomError(source, "ClassPrice_NotDrawn");
+    await expectNoPrice(source);
   });
 
   it("limits the draw to the fallen book value, so that class B keeps its value", async () => {

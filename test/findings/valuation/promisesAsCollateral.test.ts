@@ -22,7 +22,10 @@ describe("Findings: a rating or a signature moved a value like collateral", () =
     await w.open(0, await w.facility.getAddress(), { startMonth: 4 });
     await w.registry.revokeAttestation(w.lotIds[0]!, 1);
     await w.appraise();
-    await expect(w.params[0]!.oracle.price()).to.be.revertedWithCustomError(w.valuation, "Valuation_RentInDoubt");
+    await expect(w.valuation.classPriceWad(w.facility, 0)).to.be.revertedWithCustomError(
+      w.valuation,
+      "Valuation_RentInDoubt",
+    );
   });
 
   it("gives a class no price, and not a price of zero, when its lessees' ratings expire", async () => {
@@ -33,10 +36,12 @@ describe("Findings: a rating or a signature moved a value like collateral", () =
         maxAgeSec: 3 * DAY,
         lesseeBucket: bucket,
       });
-    const { oracle } = w.params[3]!;
     await w.wait(2 * DAY);
     expect(await w.coverBps(3)).to.equal(10_000n);
     await w.wait(2 * DAY);
-    await expect(oracle.isWorthless()).to.be.revertedWithCustomError(w.valuation, "Valuation_RentInDoubt");
+    await expect(w.valuation.classPriceWad(w.facility, 3)).to.be.revertedWithCustomError(
+      w.valuation,
+      "Valuation_RentInDoubt",
+    );
   });
 });

@@ -3,7 +3,7 @@ import { capitalFixture } from "../../contracts/capitalFixture.ts";
 import { R, UNIT } from "../../contracts/capitalStage.ts";
 
 // No stranger may lower the value of a facility. A millionth of a residual share, sent to a rated lessee, once made it
-// a related party for good. Its rent counted no more, and loans on the classes could be liquidated.
+// a related party for good. Its rent counted no more.
 
 describe("Findings: a gift of one unit to a rated lessee", () => {
   it("leaves the value of the facility as it was", async () => {

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { id, MaxUint256, ZeroAddress } from "ethers";
+import { id, MaxUint256 } from "ethers";
 import { capitalFixture } from "../../contracts/capitalFixture.ts";
 import { raised } from "../../contracts/capitalRaise.ts";
 import { A, DAY, R, UNIT } from "../../contracts/capitalStage.ts";
@@ -29,17 +29,11 @@ async function performing(isListed: boolean) {
 
 describe("Findings: the residual class's value counted rent that a sale gives to the operator", () => {
   for (const isListed of [true, false])
-    it(`leaves a loan covered when a lot with a ${isListed ? "listed" : "subordinate"} lease is bought at once`, async () => {
+    it(`is paid in full when a lot with a ${isListed ? "listed" : "subordinate"} lease is bought at once`, async () => {
       const w = await performing(isListed);
-      const { facility, markets, valuation, dave, erin, asset } = w;
+      const { facility, valuation, asset } = w;
       const { time } = w.networkHelpers;
       const token = await w.ethers.getContractAt("ClassToken", await facility.classToken(R));
-      const oracle = await w.ethers.deployContract("ClassPrice", [valuation, facility, R, ZeroAddress]);
-      const lltv = 77n * 10n ** 16n;
-      if (!(await markets.isLltvEnabled(lltv))) await markets.enableLltv(lltv);
-      const params = { ...w.senior.params, collateralToken: token, oracle, lltv };
-      await markets.createMarket(params);
-      await markets.connect(erin).supply(params, 400_000n * UNIT, 0, erin, "0x");
 
       await time.increaseTo(await facility.nextPaymentAt());
       await facility.distribute();
@@ -49,16 +43,11 @@ describe("Findings: the residual class's value counted rent that a sale gives to
       await valuation.appraise(facility, [4]);
       const before = (await valuation.classValue(facility, R)).exitAssets;
       expect(before, "its principal").to.equal(200_000n * UNIT);
-      const lent = (before * 769n) / 1000n;
-      await token.connect(dave).approve(markets, MaxUint256);
-      await markets.connect(dave).supplyCollateral(params, 200_000n * UNIT, dave, "0x");
-      await markets.connect(dave).borrow(params, lent, 0, dave, dave);
       await facility.startAuction(4);
       const price = await facility.auctionPriceAssets(4);
       await asset.connect(w.bob).approve(facility, MaxUint256);
       await facility.connect(w.bob).buy(4, price);
       await facility.close();
-      const paid = await markets.claimableIncome(params, dave);
-      expect(paid).to.be.at.least(lent);
+      expect(await facility.unclaimedAssets(token)).to.be.at.least(before);
     });
 });

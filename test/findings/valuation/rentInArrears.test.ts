@@ -38,7 +38,7 @@ describe("Findings: a lessee in arrears counted in full until its default was de
   it("lends no more than the shares are worth after the default", async () => {
     const w = await performing(shippedToday("equipment-abs"), 3);
     const declare = await overdue(w);
-    const { lent, security } = await w.borrow(4, 1_000_000n * w.one);
+    const { lent, security } = await w.borrow(0, 1_000_000n * w.one);
     await declare();
     expect(lent).to.be.at.most(await security());
   });

@@ -29,7 +29,7 @@ async function gone() {
 describe("Findings: the rent of a lot that is dark and revoked", () => {
   const renewed = setUpOnce(gone);
 
-  it("does not keep the lot at its cost, and gives no price at which a loan could be written off", async () => {
+  it("does not keep the lot at its cost, and gives no price", async () => {
     const w = await renewed();
     expect((await w.valuation.appraisal(w.facility)).exitAssets).to.equal(0n);
     await expect(w.params[0]!.oracle.price()).to.be.revertedWithCustomError(w.valuation, "Valuation_RentInDoubt");

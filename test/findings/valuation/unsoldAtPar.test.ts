@@ -7,8 +7,6 @@ import { A, DAY, UNIT } from "../../contracts/capitalStage.ts";
 // did, once counted with 80 %. The class in default was above par, and a holder borrowed more than its shares would ever
 // bring.
 
-const may = (call: Promise<unknown>) => call.catch(() => undefined);
-
 /** The second facility has missed its interest. Its only lot has been on offer at the agent's floor, 250,000, for a day. */
 async function unsold() {
   const w = await capitalFixture();
@@ -45,17 +43,9 @@ describe("Findings: a lot that finds no buyer at half of its value", () => {
     expect(before).to.be.closeTo(await readExit(), 8_000n * UNIT);
   });
 
-  it("carries no new loan above what the sale leaves for the shares", async () => {
+  it("carries no new loan", async () => {
     const w = await unsold();
-    const { markets, places, alice, valuation, deal2 } = w;
-    const place = places[2]!;
-    const shares = 200_000n * UNIT;
-    await markets.connect(alice).supplyCollateral(place.params, shares, alice, "0x");
-    const had = await w.asset.balanceOf(alice);
-    await may(markets.connect(alice).borrow(place.params, 160_000n * UNIT, 0, alice, alice));
-    const lent = (await w.asset.balanceOf(alice)) - had;
-    await w.sell();
-    const { entryAssets } = await valuation.classValue(deal2.facility, A);
-    expect(lent, "lent on half of the class").to.be.at.most(entryAssets / 2n);
+    const source = await w.oracleOf(w.places.at(-1)!);
+    await expect(source.price()).to.be.revertedWithCustomError(source, "ClassPrice_NoLoans");
   });
 });

@@ -13,7 +13,7 @@ describe("Findings: a value after a setback of one of its lots", () => {
   it("carries no loan between a revocation and the next appraisal", async () => {
     const w = await capitalFixture();
     const { markets, alice } = w;
-    const { params } = w.places[2]!;
+    const { params } = w.places.at(-1)!;
     await markets.connect(alice).supplyCollateral(params, 100_000n * UNIT, alice, "0x");
     await w.networkHelpers.time.increase(HOUR);
     await w.registry.revokeAttestation(3, 1);
