@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ZeroAddress, id } from "ethers";
+import { id } from "ethers";
 import type { HardhatEthersSigner } from "@nomicfoundation/hardhat-ethers/types";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
@@ -232,8 +232,6 @@ describe("Bonds: an operator and its accomplices", () => {
         expect([await left(sellers), await left(buyers)]).to.deep.equal([0n, sellersAssets + LOT_BOND - paidAssets]);
         expect(await w.bonds.claimableAssets(w.injured)).to.equal((paidAssets * 9n) / 10n);
         expect(await w.bonds.claimableAssets(w.prover)).to.equal(paidAssets / 10n);
-        const unmet = await w.bonds.queryFilter(w.bonds.filters.LossUnmet());
-        expect(unmet.map(({ args }) => args.assets)).to.deep.equal([COST - paidAssets]);
         await expect(w.bonds.slashDuplicate(lotId)).to.be.revertedWithCustomError(w.bonds, "Bonds_AlreadySlashed");
       });
     }
@@ -282,55 +280,6 @@ describe("Bonds: an operator and its accomplices", () => {
       expect([...(await w.registry.tenureAt(lotId, 1))]).to.deep.equal([0n, w.operator.address]);
       const proof = [identifiedLeaf(lotId, boards("S-000007"), 0), identifiedLeaf(original, others, 0)] as const;
       expect(await w.registry.proveDuplicate.estimateGas(...proof, w.prover)).to.be.lessThan(300_000n);
-    });
-  });
-
-  describe("a cover", () => {
-    const copied = boards("S-000001", "S-000008");
-    /**
-     * Registers a copy with a cover of 500,000, and proves it with `holder` as its creditor. Returns what that is paid.
-     */
-    const paidTo = async (
-      holder: HardhatEthersSigner,
-      give: (lotId: bigint, expiresAt: number) => Promise<unknown>,
-    ) => {
-      const original = await lotOf(w.operator, boards("S-000007", "S-000008"), 2);
-      const lotId = await lotOf(w.operator, copied, 2);
-      await give(lotId, (await networkHelpers.time.latest()) + 1000);
-      if ((await w.registry.lienHolder(lotId)) === ZeroAddress) await pledge(w.operator, lotId, holder);
-      await w.bonds.proveDuplicate(
-        identifiedLeaf(lotId, copied, 1),
-        identifiedLeaf(original, boards("S-000007", "S-000008"), 1),
-      );
-      const [unmet] = await w.bonds.queryFilter(w.bonds.filters.LossUnmet());
-      await w.bonds.meetLoss(unmet!.args.lossId, 9);
-      return await w.bonds.claimableAssets(holder);
-    };
-
-    it("that was given without a lien pays the creditor that it names, and not whoever takes the lien later", async () => {
-      const insurer = w.bonds.connect(w.insurer);
-      const snapshot = await networkHelpers.takeSnapshot();
-      expect(await paidTo(w.injured, (lotId, at) => insurer.giveCoverTo(lotId, 500_000n, at, w.injured))).to.equal(
-        500_000n,
-      );
-      await snapshot.restore();
-      const other = await networkHelpers.takeSnapshot();
-      expect(await paidTo(w.stranger, (lotId, at) => insurer.giveCoverTo(lotId, 500_000n, at, w.injured))).to.equal(0n);
-      await other.restore();
-      expect(await paidTo(w.stranger, (lotId, at) => insurer.giveCover(lotId, 500_000n, at))).to.equal(0n);
-    });
-
-    it("names the current lien holder in its event, and refuses the zero address", async () => {
-      const insurer = w.bonds.connect(w.insurer);
-      await w.pledge(1, w.injured);
-      await expect(insurer.giveCover(1, 1n, FAR_AT))
-        .to.emit(w.bonds, "CreditorNamed")
-        .withArgs(1, 0, w.injured.address);
-      expect((await w.bonds.coverAt(1, 0)).creditor).to.equal(w.injured.address);
-      await expect(insurer.giveCoverTo(1, 1n, FAR_AT, ZeroAddress)).to.be.revertedWithCustomError(
-        w.bonds,
-        "Bonds_NoAddress",
-      );
     });
   });
 });

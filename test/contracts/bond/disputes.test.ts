@@ -321,18 +321,6 @@ describe("Disputes", () => {
       .withArgs(injured.address);
   });
 
-  it("covers owe nothing for a dispute, though the bond is empty", async () => {
-    const { bonds, coin, stranger } = world;
-    await slashOutside(LOT_BOND);
-    await coin.connect(stranger).approve(bonds, 50_000n);
-    await bonds.connect(stranger).giveCover(1, 50_000n, 2n ** 40n);
-    await dispute();
-    await networkHelpers.time.increase(ANSWER_SEC);
-    await world.disputes.close(1);
-    expect(await stateOf()).to.equal(DISPUTER_WON);
-    expect(await bonds.queryFilter(bonds.filters.LossUnmet())).to.deep.equal([]);
-  });
-
   for (const [how, won] of [
     ["silent", true],
     ["ruled for", false],

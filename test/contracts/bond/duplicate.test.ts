@@ -169,20 +169,16 @@ describe("Bonds: a doubled pledge", () => {
       expect(await w.bonds.claimableAssets(w.treasury)).to.equal((LOT_BOND * 9n) / 10n);
     });
 
-    it("takes what is unbonding; the lot's covers owe the lien holder the rest of the lot's cost", async () => {
+    it("takes what is unbonding, for the lien holder", async () => {
       await w.registry.connect(w.injured).releaseLien(4);
       await w.bonds.connect(w.rival).startUnbonding(w.bondId, LOT_BOND);
       await w.registry.connect(w.rival).offerLien(4, w.injured);
       await w.registry.connect(w.injured).takeLien(4);
-      await w.bonds.connect(w.insurer).giveCover(4, 70_000n, FAR_AT);
       const [a, b] = await leaves();
       await networkHelpers.time.increase(1);
       await w.bonds.connect(w.prover).proveDuplicate(a, b);
       expect(await w.bonds.slashableAssets(w.bondId)).to.equal(0n);
-      const [unmet] = await w.bonds.queryFilter(w.bonds.filters.LossUnmet());
-      expect(unmet!.args.assets).to.equal(COST - LOT_BOND);
-      await w.bonds.meetLoss(unmet!.args.lossId, 1);
-      expect(await w.bonds.claimableAssets(w.injured)).to.equal((LOT_BOND * 9n) / 10n + 70_000n);
+      expect(await w.bonds.claimableAssets(w.injured)).to.equal((LOT_BOND * 9n) / 10n);
     });
 
     it("slashes again what is proven after a swap and the end of the freeze", async () => {

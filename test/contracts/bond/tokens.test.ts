@@ -6,28 +6,22 @@ const { ethers, networkHelpers, UNBONDING_SEC } = world;
 
 describe("Bonds and tokens", () => {
   let w: Awaited<ReturnType<typeof world.deployBonds>>;
-  let expiresAt: bigint;
   beforeEach(async () => {
     w = await networkHelpers.loadFixture(world.deployBonds);
-    expiresAt = BigInt(await networkHelpers.time.latest()) + 10_000n;
   });
 
-  /**
-   * Every call that pays in, and every call that pays out: a withdrawal, a claim, a claim to another account, an ended
-   * cover.
-   */
+  /** Every call that pays in, and every call that pays out: a withdrawal, a claim, a claim to another account. */
   const ways = async (bonds = w.bonds) => {
     const own = bonds.connect(w.operator);
-    const payIn = [() => own.post(w.lotBond, 1000n), () => bonds.connect(w.insurer).giveCover(1, 100n, expiresAt)];
+    const payIn = [() => own.post(w.lotBond, 1000n)];
     for (const way of payIn) await way();
     await own.startUnbonding(w.lotBond, 500n);
     await bonds.connect(w.court).slash(w.lotBond, world.FAULT, 200n, w.prover, w.injured, 1_000n, 0n);
-    await networkHelpers.time.increaseTo(expiresAt + UNBONDING_SEC + 1n);
+    await networkHelpers.time.increase(UNBONDING_SEC);
     const payOut = [
       () => own.withdraw(w.lotBond, w.operator),
       () => bonds.claim(w.injured),
       () => bonds.connect(w.prover).claimTo(w.stranger),
-      () => bonds.connect(w.insurer).endCover(1, 0, w.insurer),
     ];
     return { payIn, payOut };
   };
@@ -37,10 +31,8 @@ describe("Bonds and tokens", () => {
     const bonds = await new Bonds__factory(w.admin).deploy(w.manager, { ...w.settings, asset: tether });
     const authority = await ethers.getContractAt("Authority", w.manager);
     await authority.setTargetFunctionRole(bonds, [bonds.interface.getFunction("slash").selector], 7n);
-    for (const account of [w.operator, w.insurer]) {
-      await tether.mint(account, 1000n);
-      await tether.connect(account).approve(bonds, 1000n);
-    }
+    await tether.mint(w.operator, 1000n);
+    await tether.connect(w.operator).approve(bonds, 1000n);
     const { payOut } = await ways(bonds);
     for (const way of payOut) await way();
     expect(await tether.balanceOf(bonds)).to.equal(await bonds.ledgerAssets());
@@ -51,13 +43,11 @@ describe("Bonds and tokens", () => {
     const { payIn, payOut } = await ways();
     const state = async () => [
       await w.bonds.ledgerAssets(),
-      await w.bonds.coverCount(1),
       ...(await w.bonds.bonds(w.lotBond)),
       await w.bonds.claimableAssets(w.injured),
       await w.bonds.claimableAssets(w.prover),
     ];
     const before = await state();
-    expiresAt += 2n ** 20n;
     await w.coin.setFee(100n);
     for (const way of payIn) await expect(way()).to.be.revertedWithCustomError(w.bonds, "Settlement_WrongAmount");
     await w.coin.setFee(0n);
@@ -75,7 +65,7 @@ describe("Bonds and tokens", () => {
     for (const way of payOut) await way();
   });
 
-  it("a donation is nobody's: no stake, claim or cover is worth more", async () => {
+  it("a donation is nobody's: no stake or claim is worth more", async () => {
     await ways();
     const before = [await w.bonds.stakeOf(w.lotBond, w.operator), await w.bonds.ledgerAssets()];
     await w.coin.mint(w.bonds, 12_345n);
@@ -106,12 +96,10 @@ describe("Bonds and tokens", () => {
 
   it("a token that calls back in the middle of a transfer changes nothing a second time", async () => {
     const { payIn, payOut } = await ways();
-    expiresAt += 2n ** 20n;
     const { interface: verbs } = w.bonds;
     const again = [
       verbs.encodeFunctionData("claim", [w.injured.address]),
       verbs.encodeFunctionData("claim", [w.prover.address]),
-      verbs.encodeFunctionData("meetLoss", [world.FAULT, 1]),
       verbs.encodeFunctionData("slashDuplicate", [1]),
     ];
     for (const way of [...payIn, ...payOut]) {

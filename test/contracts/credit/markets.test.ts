@@ -39,6 +39,21 @@ describe("Markets", () => {
       }
     });
 
+    it("refuses shares whose income is in another token, also for their second market", async () => {
+      const { markets, params, loan } = await networkHelpers.loadFixture(deployWorld);
+      const other = await ethers.deployContract("MockToken", [6]);
+      const foreign = await ethers.deployContract("MockShare", [other, 6]);
+      for (const [market, incomeAsset] of [
+        [{ ...params, collateralToken: await foreign.getAddress() }, other],
+        [{ ...params, loanToken: await other.getAddress() }, loan],
+      ] as const) {
+        await expect(markets.createMarket(market))
+          .to.be.revertedWithCustomError(markets, "Market_IncomeNotLoanToken")
+          .withArgs(idOf(market), incomeAsset, market.loanToken);
+      }
+      await expect(markets.createMarket({ ...params, collateralToken: other }), "no income").to.revert(ethers);
+    });
+
     it("refuses every verb on a market that does not exist", async () => {
       const { markets, params, lender } = await networkHelpers.loadFixture(deployWorld);
       const other = { ...params, lltv: LLTV + 1n };
@@ -48,8 +63,10 @@ describe("Markets", () => {
         () => markets.connect(lender).supplyCollateral(other, 1, lender, "0x"),
         () => markets.connect(lender).borrow(other, 1, 0, lender, lender),
         () => markets.connect(lender).repay(other, 1, 0, lender, "0x"),
-        () => markets.connect(lender).withdrawCollateral(other, 1, lender, lender),
-        () => markets.connect(lender).liquidate(other, lender, 1, 0, "0x"),
+        () => markets.connect(lender).repayAndWithdraw(other, 1, lender, lender),
+        () => markets.connect(lender).collect(other, lender, lender),
+        () => markets.settleLoan(other, lender),
+        () => markets.connect(lender).recover(other, lender),
         () => markets.connect(lender).claimIncome(other, lender, lender),
         () => markets.connect(lender).repayFromIncome(other, lender),
         () => markets.accrueInterest(other),
@@ -65,6 +82,7 @@ describe("Markets", () => {
       const { markets, params, stranger, irm } = await networkHelpers.loadFixture(deployWorld);
       const outsider = markets.connect(stranger);
       for (const call of [
+        () => outsider.createMarket(params),
         () => outsider.enableIrm(irm),
         () => outsider.enableLltv(1),
         () => outsider.setFee(params, 1),
@@ -77,9 +95,9 @@ describe("Markets", () => {
     it("emits each LLTV and each rate model that it allows", async () => {
       const { markets } = await networkHelpers.loadFixture(deployWorld);
       const steep = await ethers.deployContract("KinkedRate", [0n, 0n, WAD, WAD / 2n]);
-      await expect(markets.enableLltv(LLTV + 1n))
+      await expect(markets.enableLltv(LLTV - 1n))
         .to.emit(markets, "EnableLltv")
-        .withArgs(LLTV + 1n);
+        .withArgs(LLTV - 1n);
       await expect(markets.enableIrm(steep)).to.emit(markets, "EnableIrm").withArgs(steep);
     });
 
@@ -88,7 +106,9 @@ describe("Markets", () => {
       await expect(markets.enableIrm(irm)).to.be.revertedWithCustomError(markets, "Market_AlreadySet");
       await expect(markets.enableIrm(stranger)).to.be.revertedWithCustomError(markets, "Market_NoCode");
       await expect(markets.enableLltv(LLTV)).to.be.revertedWithCustomError(markets, "Market_AlreadySet");
-      await expect(markets.enableLltv(WAD)).to.be.revertedWithCustomError(markets, "Market_LltvTooHigh");
+      await expect(markets.enableLltv(WAD / 2n + 1n))
+        .to.be.revertedWithCustomError(markets, "Market_LltvTooHigh")
+        .withArgs(WAD / 2n + 1n);
       await expect(markets.setFee(params, 2501)).to.be.revertedWithCustomError(markets, "Market_FeeTooHigh");
       await expect(markets.setFee(params, 1)).to.be.revertedWithCustomError(markets, "Market_NoFeeRecipient");
       await expect(markets.setFeeRecipient(ethers.ZeroAddress)).to.be.revertedWithCustomError(
@@ -111,7 +131,6 @@ describe("Markets", () => {
           () => own.withdraw(params, assets, shares, lender, lender),
           () => own.borrow(params, assets, shares, lender, lender),
           () => own.repay(params, assets, shares, lender, "0x"),
-          () => own.liquidate(params, lender, assets, shares, "0x"),
         ]) {
           await expect(call()).to.be.revertedWithCustomError(markets, "Market_NotOneAmount").withArgs(assets, shares);
         }
@@ -120,7 +139,6 @@ describe("Markets", () => {
         () => own.supply(params, 1, 0, lender, "0x00"),
         () => own.repay(params, 1, 0, lender, "0x00"),
         () => own.supplyCollateral(params, 1, lender, "0x00"),
-        () => own.liquidate(params, lender, 1, 0, "0x00"),
       ]) {
         await expect(call()).to.be.revertedWithCustomError(markets, "Market_NoCallback");
       }
@@ -128,10 +146,8 @@ describe("Markets", () => {
         markets,
         "Market_ZeroAmount",
       );
-      await expect(own.withdrawCollateral(params, 0, lender, lender)).to.be.revertedWithCustomError(
-        markets,
-        "Market_ZeroAmount",
-      );
+      for (const verb of [own.withdrawCollateral, own.repayAndWithdraw])
+        await expect(verb(params, 0, lender, lender)).to.be.revertedWithCustomError(markets, "Market_ZeroAmount");
     });
 
     it("sends nothing to, and credits nothing on, the zero address", async () => {
@@ -144,7 +160,9 @@ describe("Markets", () => {
         () => own.repay(params, 1, 0, zero, "0x"),
         () => own.supplyCollateral(params, 1, zero, "0x"),
         () => own.withdrawCollateral(params, 1, lender, zero),
+        () => own.repayAndWithdraw(params, 1, lender, zero),
         () => own.claimIncome(params, lender, zero),
+        () => own.collect(params, lender, zero),
       ]) {
         await expect(call()).to.be.revertedWithCustomError(markets, "Market_ZeroAddress");
       }
@@ -160,16 +178,16 @@ describe("Markets", () => {
         markets,
         "Market_NotEnoughLiquidity",
       );
-      await expect(markets.connect(borrower).repay(params, usd(501), 0, borrower, "0x")).to.be.revertedWithCustomError(
+      await expect(markets.connect(borrower).repay(params, usd(401), 0, borrower, "0x")).to.be.revertedWithCustomError(
         markets,
         "Market_NotEnoughShares",
       );
       await expect(
-        markets.connect(borrower).withdrawCollateral(params, usd(1001), borrower, borrower),
+        markets.connect(borrower).repayAndWithdraw(params, usd(1001), borrower, borrower),
       ).to.be.revertedWithCustomError(markets, "Market_NotEnoughShares");
       await markets.connect(borrower).supplyCollateral(params, usd(100_000), borrower, "0x");
       await expect(
-        markets.connect(borrower).borrow(params, usd(9501), 0, borrower, borrower),
+        markets.connect(borrower).borrow(params, usd(9601), 0, borrower, borrower),
       ).to.be.revertedWithCustomError(markets, "Market_NotEnoughLiquidity");
     });
   });
@@ -185,32 +203,16 @@ describe("Markets", () => {
     });
   });
 
-  describe("borrow and withdrawCollateral", () => {
-    it("go exactly to the LLTV and not one unit further", async () => {
-      const { markets, params, id, lender, borrower } = await networkHelpers.loadFixture(deployWorld);
-      await markets.connect(lender).supply(params, usd(10_000), 0, lender, "0x");
-      await markets.connect(borrower).supplyCollateral(params, usd(1000), borrower, "0x");
-      await expect(markets.connect(borrower).borrow(params, usd(800) + 1n, 0, borrower, borrower))
-        .to.be.revertedWithCustomError(markets, "Market_Unhealthy")
-        .withArgs(id, borrower.address, usd(800) + 1n, usd(800));
-      await markets.connect(borrower).borrow(params, usd(800), 0, borrower, borrower);
-      await expect(
-        markets.connect(borrower).withdrawCollateral(params, 1, borrower, borrower),
-      ).to.be.revertedWithCustomError(markets, "Market_Unhealthy");
-      await markets.connect(borrower).repay(params, usd(400), 0, borrower, "0x");
-      await markets.connect(borrower).withdrawCollateral(params, usd(499), borrower, borrower);
-      expect((await markets.position(id, borrower)).collateralShares).to.equal(usd(501));
-    });
-
-    it("debt is repaid whole by shares, and then all collateral leaves without a price", async () => {
-      const { markets, params, id, borrower, seams } = await networkHelpers.loadFixture(deployIndebted);
+  describe("repay", () => {
+    it("clears a debt with its interest by shares", async () => {
+      const { markets, params, id, loan, borrower } = await networkHelpers.loadFixture(deployIndebted);
       await pass(YEAR_SEC);
       const { borrowShares } = await markets.position(id, borrower);
+      const had = await loan.balanceOf(borrower);
       await markets.connect(borrower).repay(params, 0, borrowShares, borrower, "0x");
-      await seams.setStale(true);
-      await markets.connect(borrower).withdrawCollateral(params, usd(1000), borrower, borrower);
-      expect(await markets.position(id, borrower)).to.deep.equal([0n, 0n, 0n]);
-      expect((await markets.market(id)).totalBorrowShares).to.equal(0n);
+      const { totalSupplyAssets, totalBorrowAssets, totalBorrowShares } = await markets.market(id);
+      expect([totalBorrowAssets, totalBorrowShares]).to.deep.equal([0n, 0n]);
+      expect(had - (await loan.balanceOf(borrower))).to.equal(totalSupplyAssets - usd(9600));
     });
   });
 
@@ -221,7 +223,7 @@ describe("Markets", () => {
       await pass(YEAR_SEC - 1n);
       await markets.accrueInterest(params);
       const after = await markets.market(id);
-      // 5 % used of a kink at 90 % and 4 %: 0.2222 % a year.
+      // 4 % used of a kink at 90 % and 4 %: 0.1778 % a year.
       const elapsed = after.lastUpdateAt - before.lastUpdateAt;
       const used = (before.totalBorrowAssets * WAD) / before.totalSupplyAssets;
       const rate = ((WAD / 25n / YEAR_SEC) * used) / ((WAD * 9n) / 10n);
@@ -229,7 +231,7 @@ describe("Markets", () => {
       const second = (first * first) / (2n * WAD);
       const growth = first + second + (second * first) / (3n * WAD);
       const interest = (before.totalBorrowAssets * growth) / WAD;
-      expect(interest).to.be.above(usd(1));
+      expect(interest).to.be.above(usd(0.7));
       expect(after.totalBorrowAssets - before.totalBorrowAssets).to.equal(interest);
       expect(after.totalSupplyAssets - before.totalSupplyAssets).to.equal(interest);
     });
@@ -239,9 +241,6 @@ describe("Markets", () => {
       await expect(markets.setFeeRecipient(keeper)).to.emit(markets, "SetFeeRecipient").withArgs(keeper);
       const setting = await markets.setFee(params, 1000);
       await expect(setting).to.emit(markets, "SetFee").withArgs(id, 1000);
-      await expect(setting)
-        .to.emit(markets, "SetFeeWad")
-        .withArgs(id, WAD / 10n);
       const before = await markets.market(id);
       await pass(10n * YEAR_SEC);
       await markets.accrueInterest(params);

@@ -1,6 +1,16 @@
 import { expect } from "chai";
 import { createToken, US } from "../facilityWorld.ts";
-import { deployIndebted, deployWorld, ethers, idOf, networkHelpers, PAR, usd, WAD } from "../marketsWorld.ts";
+import {
+  deployHeld,
+  deployIndebted,
+  deployWorld,
+  ethers,
+  idOf,
+  networkHelpers,
+  PAR,
+  usd,
+  WAD,
+} from "../marketsWorld.ts";
 
 const SUPPLY = usd(4_000_000); // shares that exist in the world: 4 holders of 1,000,000
 
@@ -13,12 +23,21 @@ async function pay({ loan, share, admin }: World, assets: bigint): Promise<void>
   await share.pay(assets);
 }
 
-/** Two borrowers in one market and one of them in a second market too, on the same collateral. */
+/** The borrower has posted 1,000 shares and owes nothing. The lender has deposited 10,000. */
+async function deployPosted() {
+  const world = await deployWorld();
+  const { markets, params, lender, borrower } = world;
+  await markets.connect(lender).supply(params, usd(10_000), 0, lender, "0x");
+  await markets.connect(borrower).supplyCollateral(params, usd(1000), borrower, "0x");
+  return world;
+}
+
+/** Two accounts have posted in one market, and one of them in a second market too, on the same collateral. */
 async function twoMarkets() {
-  const world = await deployIndebted();
+  const world = await deployPosted();
   const { markets, params, borrower, stranger } = world;
-  await markets.enableLltv(WAD / 2n);
-  const second = { ...params, lltv: WAD / 2n };
+  await markets.enableLltv(WAD / 4n);
+  const second = { ...params, lltv: WAD / 4n };
   await markets.createMarket(second);
   await markets.connect(stranger).supplyCollateral(params, usd(3000), stranger, "0x");
   await markets.connect(borrower).supplyCollateral(second, usd(500), borrower, "0x");
@@ -31,8 +50,8 @@ async function overClassToken() {
   const { ethers, manager, gate, asset, token } = world;
   const markets = await ethers.deployContract("Markets", [await manager.getAddress()]);
   const irm = await ethers.deployContract("KinkedRate", [0n, 0n, 0n, WAD / 2n]);
-  const oracle = await ethers.deployContract("MockSeams", [asset]);
-  await oracle.setPrice(PAR);
+  const oracle = await ethers.deployContract("MockPrice");
+  await oracle.set(PAR, true);
   await markets.enableIrm(irm);
   await markets.enableLltv(WAD / 2n);
   await gate.listHolder(markets, true);
@@ -83,7 +102,7 @@ describe("Income of posted collateral", () => {
   });
 
   it("goes to those who had posted while it accrued", async () => {
-    const world = await networkHelpers.loadFixture(deployIndebted);
+    const world = await networkHelpers.loadFixture(deployPosted);
     const { markets, params, borrower, stranger } = world;
     await pay(world, SUPPLY / 10n);
     await markets.connect(stranger).supplyCollateral(params, usd(1000), stranger, "0x");
@@ -97,23 +116,11 @@ describe("Income of posted collateral", () => {
     expect(await markets.claimableIncome(params, borrower)).to.equal(0n);
   });
 
-  it("repays the debt before collateral is seized; the seized shares earn for their new owner", async () => {
-    const world = await networkHelpers.loadFixture(deployIndebted);
-    const { markets, params, borrower, liquidator, seams } = world;
-    await pay(world, SUPPLY / 10n);
-    await seams.setPrice((PAR * 45n) / 100n);
-    await expect(markets.connect(liquidator).liquidate(params, borrower, usd(400), 0, "0x")).to.emit(markets, "Repay");
-    expect(await markets.claimableIncome(params, borrower)).to.equal(0n);
-    await pay(world, SUPPLY / 10n);
-    expect(await markets.claimableIncome(params, borrower)).to.equal(usd(60));
-    expect((await markets.incomeBook(params.collateralToken)).postedShares).to.equal(usd(600));
-  });
-
   it("many holders of odd amounts take no more than was paid, and lose less than one unit each", async () => {
     const world = await networkHelpers.loadFixture(deployWorld);
-    const { markets, params, lender, borrower, liquidator, stranger, loan } = world;
+    const { markets, params, lender, borrower, holder, stranger, loan } = world;
     const posted = [1n, 7n, 333_333n, 1_000_003n];
-    const accounts = [lender, borrower, liquidator, stranger];
+    const accounts = [lender, borrower, holder, stranger];
     for (const [i, account] of accounts.entries()) {
       await markets.connect(account).supplyCollateral(params, posted[i]!, account, "0x");
     }
@@ -132,21 +139,38 @@ describe("Income of posted collateral", () => {
     expect(await loan.balanceOf(markets)).to.equal((await markets.incomeBook(params.collateralToken)).cashAssets);
   });
 
-  it("an owner with debt can take it out only while healthy", async () => {
+  it("stays while a single share of debt is left, whatever the price", async () => {
     const world = await networkHelpers.loadFixture(deployIndebted);
-    const { markets, params, borrower, seams } = world;
+    const { markets, params, id, borrower } = world;
+    const own = markets.connect(borrower);
     await pay(world, SUPPLY / 10n);
-    await seams.setPrice((PAR * 60n) / 100n);
-    await expect(markets.connect(borrower).claimIncome(params, borrower, borrower)).to.be.revertedWithCustomError(
-      markets,
-      "Market_Unhealthy",
-    );
-    await seams.setPrice((PAR * 70n) / 100n);
-    await markets.connect(borrower).claimIncome(params, borrower, borrower);
+    await own.repay(params, 0, (await markets.position(id, borrower)).borrowShares - 1n, borrower, "0x");
+    await expect(own.claimIncome(params, borrower, borrower))
+      .to.be.revertedWithCustomError(markets, "Market_InDebt")
+      .withArgs(id, borrower);
+    await own.repay(params, 0, 1, borrower, "0x");
+    expect(await own.claimIncome.staticCall(params, borrower, borrower)).to.equal(usd(100));
+  });
+
+  it("waits while its owner is frozen or lost, but not for shares that are frozen in the wallet", async () => {
+    const world = await networkHelpers.loadFixture(deployPosted);
+    const { markets, params, id, share, borrower, holder } = world;
+    const claim = () => markets.connect(borrower).claimIncome(params, borrower, borrower);
+    await pay(world, SUPPLY / 10n);
+    for (const [isFrozen, successor] of [
+      [true, ethers.ZeroAddress],
+      [false, holder],
+    ] as const) {
+      await share.setFrozen(borrower, isFrozen, 1);
+      await share.setSuccessor(borrower, successor);
+      await expect(claim()).to.be.revertedWithCustomError(markets, "Market_MayNotSend").withArgs(id, borrower);
+    }
+    await share.setSuccessor(borrower, ethers.ZeroAddress);
+    await claim();
   });
 
   it("is paid only to the owner and to those that the owner authorized", async () => {
-    const world = await networkHelpers.loadFixture(deployIndebted);
+    const world = await networkHelpers.loadFixture(deployPosted);
     const { markets, params, borrower, stranger, loan } = world;
     await pay(world, SUPPLY / 10n);
     const claim = () => markets.connect(stranger).claimIncome(params, borrower, stranger);
@@ -170,13 +194,13 @@ describe("Income of posted collateral", () => {
       const [interest] = await markets.queryFilter(markets.filters.AccrueInterest(), "latest");
       const after = await markets.market(id);
       expect(before.totalBorrowAssets + interest!.args.interestAssets - after.totalBorrowAssets).to.equal(usd(100));
-      expect((await loan.balanceOf(markets)) - held).to.equal(usd(450) - usd(350));
+      expect((await loan.balanceOf(markets)) - held).to.equal(usd(100));
       expect(await markets.claimableIncome(params, borrower)).to.equal(0n);
 
       await pay(world, SUPPLY);
       await markets.connect(borrower).repayFromIncome(params, borrower);
       expect((await markets.position(id, borrower)).borrowShares).to.equal(0n);
-      expect(await markets.claimableIncome(params, borrower)).to.be.within(usd(599), usd(600));
+      expect(await markets.claimableIncome(params, borrower)).to.be.within(usd(699), usd(700));
       await markets.connect(borrower).claimIncome(params, borrower, borrower);
     });
 
@@ -189,31 +213,16 @@ describe("Income of posted collateral", () => {
       expect(await markets.position(id, borrower)).to.deep.equal(before);
     });
 
-    it("is open to anyone once the position is unhealthy, and to nobody else before", async () => {
-      const world = await networkHelpers.loadFixture(deployIndebted);
-      const { markets, params, id, borrower, keeper, seams } = world;
+    it("is open to anyone, also for a frozen owner, and returns what it repaid", async () => {
+      const world = await networkHelpers.loadFixture(deployHeld);
+      const { markets, params, id, share, borrower, keeper } = world;
+      const { repayFromIncome } = markets.connect(keeper);
+      await share.setFrozen(borrower, true, 0);
       await pay(world, SUPPLY / 10n);
-      const before = (await markets.position(id, borrower)).borrowShares;
-      await expect(markets.connect(keeper).repayFromIncome(params, borrower)).to.be.revertedWithCustomError(
-        markets,
-        "Market_Healthy",
-      );
-      await seams.setPrice((PAR * 60n) / 100n);
-      await markets.connect(keeper).repayFromIncome(params, borrower);
-      expect((await markets.position(id, borrower)).borrowShares).to.be.below(before);
-    });
-
-    it("refuses income in another token than the loan", async () => {
-      const { markets, params, borrower, share } = await networkHelpers.loadFixture(deployIndebted);
-      const other = await ethers.deployContract("MockToken", [18]);
-      const mixed = { ...params, loanToken: await other.getAddress() };
-      await markets.createMarket(mixed);
-      await markets.connect(borrower).supplyCollateral(mixed, usd(1), borrower, "0x");
-      await expect(markets.connect(borrower).repayFromIncome(mixed, borrower)).to.be.revertedWithCustomError(
-        markets,
-        "Market_IncomeNotLoanToken",
-      );
-      expect(await share.balanceOf(markets)).to.equal(usd(1001));
+      expect(await repayFromIncome.staticCall(params, borrower)).to.deep.equal([usd(100), usd(100_000_000)]);
+      await expect(repayFromIncome(params, borrower))
+        .to.emit(markets, "Repay")
+        .withArgs(id, keeper, borrower, usd(100), usd(100_000_000));
     });
   });
 
@@ -258,78 +267,19 @@ describe("Income of posted collateral", () => {
     await expect(recovery).to.emit(markets, "Borrow").withArgs(id, carol, carol, carol, 30, 30_000_000);
   });
 
-  it("collateral that pays no income is posted for anyone", async () => {
-    const { markets, params, borrower, stranger } = await networkHelpers.loadFixture(deployIndebted);
-    const plain = await ethers.deployContract("TestStable");
-    const market = { ...params, collateralToken: await plain.getAddress() };
-    await markets.createMarket(market);
-    await plain.mint(borrower, 1);
-    await plain.connect(borrower).approve(markets, 1);
-    await markets.connect(borrower).supplyCollateral(market, 1, stranger, "0x");
-  });
-
-  it("a collateral token that pays no income works, and says so", async () => {
-    const { markets, params, lender, borrower } = await networkHelpers.loadFixture(deployIndebted);
-    const plain = await ethers.deployContract("TestStable");
-    const market = { ...params, collateralToken: await plain.getAddress() };
-    await markets.createMarket(market);
-    await plain.mint(borrower, usd(1000));
-    await plain.connect(borrower).approve(markets, usd(1000));
-    await markets.connect(lender).supply(market, usd(100), 0, lender, "0x");
-    await markets.connect(borrower).supplyCollateral(market, usd(1000), borrower, "0x");
-    await markets.connect(borrower).borrow(market, usd(100), 0, borrower, borrower);
-    await markets.connect(borrower).withdrawCollateral(market, usd(500), borrower, borrower);
-    for (const verb of [
-      () => markets.connect(borrower).claimIncome(market, borrower, borrower),
-      () => markets.connect(borrower).repayFromIncome(market, borrower),
-    ]) {
-      await expect(verb()).to.be.revertedWithCustomError(markets, "Market_NoIncome");
-    }
-    expect(await markets.claimableIncome(market, borrower)).to.equal(0n);
-  });
-
-  it("a payer that cannot pay blocks no deposit, exit or liquidation, and the claim stays", async () => {
+  it("a payer that cannot pay blocks no deposit, repayment or exit, and the claim stays", async () => {
     const world = await networkHelpers.loadFixture(deployIndebted);
-    const { markets, params, borrower, stranger, liquidator, loan, share, seams } = world;
+    const { markets, params, borrower, loan, share } = world;
+    const own = markets.connect(borrower);
+    const claim = () => own.claimIncome(params, borrower, borrower);
     await pay(world, SUPPLY / 10n);
     await loan.setBlacklisted(share, true);
-    await expect(markets.connect(borrower).claimIncome(params, borrower, borrower)).to.be.revertedWithCustomError(
-      loan,
-      "MockToken_Blacklisted",
-    );
-    await expect(markets.connect(borrower).repayFromIncome(params, borrower)).to.be.revertedWithCustomError(
-      loan,
-      "MockToken_Blacklisted",
-    );
-    await markets.connect(stranger).supplyCollateral(params, usd(10), stranger, "0x");
-    await markets.connect(stranger).withdrawCollateral(params, usd(10), stranger, stranger);
-    await seams.setPrice((PAR * 60n) / 100n);
-    await markets.connect(liquidator).liquidate(params, borrower, usd(100), 0, "0x");
+    await expect(own.repayFromIncome(params, borrower)).to.be.revertedWithCustomError(loan, "MockToken_Blacklisted");
+    await own.supplyCollateral(params, usd(10), borrower, "0x");
+    await own.repayAndWithdraw(params, usd(1010), borrower, borrower);
+    await expect(claim()).to.be.revertedWithCustomError(loan, "MockToken_Blacklisted");
     await loan.setBlacklisted(share, false);
-    await seams.setPrice(PAR);
-    await expect(markets.connect(borrower).claimIncome(params, borrower, borrower)).to.changeTokenBalance(
-      ethers,
-      loan,
-      borrower,
-      usd(100),
-    );
-  });
-
-  it("a payer that cannot pay defers the lenders' loss by no more than what it owes", async () => {
-    const world = await networkHelpers.loadFixture(deployIndebted);
-    const { markets, params, id, borrower, liquidator, loan, share, seams } = world;
-    await pay(world, SUPPLY / 10n);
-    await loan.setBlacklisted(share, true);
-    await seams.setPrice(PAR / 10n);
-    await markets.connect(liquidator).liquidate(params, borrower, usd(1000), 0, "0x");
-    const { collateralShares, borrowShares } = await markets.position(id, borrower);
-    expect(collateralShares).to.equal(0n);
-    expect(borrowShares).to.be.greaterThan(0n);
-    const { totalBorrowAssets } = await markets.market(id);
-    expect(totalBorrowAssets).to.be.within(usd(100) - 1n, usd(100) + 1n);
-    await loan.setBlacklisted(share, false);
-    await markets.connect(liquidator).repayFromIncome(params, borrower);
-    expect((await markets.market(id)).totalBorrowAssets).to.be.lessThan(2n);
+    await expect(claim()).to.changeTokenBalance(ethers, loan, borrower, usd(100));
   });
 
   it("a token that pays less than it says is paid out as far as it paid, never from lenders' money", async () => {

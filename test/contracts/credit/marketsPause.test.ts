@@ -1,120 +1,124 @@
 import { expect } from "chai";
-import { deployIndebted, ethers, idOf, networkHelpers, PAR, usd, WAD } from "../marketsWorld.ts";
+import { deployIndebted, ethers, idOf, networkHelpers, pass, payIncome, usd, WAD } from "../marketsWorld.ts";
 
-type World = Awaited<ReturnType<typeof deployPair>>;
+type World = Awaited<ReturnType<typeof deployBusy>>;
 
-/** The borrower is healthy, the stranger is under water, and the admin is healthy but flagged. All have income. */
-async function deployPair() {
+/** The borrower was paid a loan. The stranger's is held and can be paid. The holder has no debt. All have income. */
+async function deployBusy() {
   const world = await deployIndebted();
-  const { markets, params, stranger, seams, loan, share, lender, admin } = world;
-  await share.mint(admin, usd(1000));
-  await share.connect(admin).approve(markets, usd(1000));
-  await markets.connect(admin).supplyCollateral(params, usd(1000), admin, "0x");
-  await markets.connect(admin).borrow(params, usd(700), 0, admin, admin);
-  await seams.setPrice(PAR / 2n);
-  await markets.flag(params, admin);
-  await seams.setPrice(PAR);
-  await markets.connect(stranger).supplyCollateral(params, usd(1000), stranger, "0x");
-  await markets.connect(stranger).borrow(params, usd(800), 0, stranger, stranger);
-  await loan.connect(lender).approve(share, usd(1000));
-  await share.connect(lender).pay(usd(1000));
-  await seams.setPrice((PAR * 95n) / 100n);
+  const { markets, params, stranger, holder, oracle } = world;
+  for (const account of [stranger, holder])
+    await markets.connect(account).supplyCollateral(params, usd(1000), account, "0x");
+  await markets.connect(stranger).borrow(params, usd(300), 0, stranger, stranger);
+  await oracle.setAlive(await networkHelpers.time.latest());
+  await payIncome(world, usd(1));
   return world;
 }
 
 interface Verb {
   call: (world: World) => Promise<unknown>;
   needsPrice?: true;
-  isDebt?: true;
+  isLending?: true;
+  /** It leaves the market's totals alone. */
+  skipsInterest?: true;
 }
 
 const VERBS: Record<string, Verb> = {
-  supply: { call: ({ markets, params, lender }) => markets.connect(lender).supply(params, 1, 0, lender, "0x") },
+  "supply beside debt": {
+    call: ({ markets, params, lender }) => markets.connect(lender).supply(params, 1, 0, lender, "0x"),
+    needsPrice: true,
+  },
   withdraw: { call: ({ markets, params, lender }) => markets.connect(lender).withdraw(params, 1, 0, lender, lender) },
   borrow: {
     call: ({ markets, params, borrower }) => markets.connect(borrower).borrow(params, 1, 0, borrower, borrower),
     needsPrice: true,
-    isDebt: true,
+    isLending: true,
+  },
+  settleLoan: {
+    call: ({ markets, params, stranger }) => markets.settleLoan(params, stranger),
+    needsPrice: true,
+    isLending: true,
   },
   repay: { call: ({ markets, params, borrower }) => markets.connect(borrower).repay(params, 1, 0, borrower, "0x") },
-  "repay of the unhealthy": {
-    call: ({ markets, params, stranger }) => markets.connect(stranger).repay(params, usd(800), 0, stranger, "0x"),
-  },
   supplyCollateral: {
     call: ({ markets, params, stranger }) => markets.connect(stranger).supplyCollateral(params, 1, stranger, "0x"),
+    skipsInterest: true,
   },
-  "withdrawCollateral with debt": {
-    call: ({ markets, params, borrower }) =>
-      markets.connect(borrower).withdrawCollateral(params, 1, borrower, borrower),
-    needsPrice: true,
+  withdrawCollateral: {
+    call: ({ markets, params, holder }) => markets.connect(holder).withdrawCollateral(params, 1, holder, holder),
+    skipsInterest: true,
   },
-  "withdrawCollateral after the debt": {
-    call: async ({ markets, params, borrower, id }) => {
-      const { borrowShares } = await markets.position(id, borrower);
-      await markets.connect(borrower).repay(params, 0, borrowShares, borrower, "0x");
-      await markets.connect(borrower).withdrawCollateral(params, usd(1000), borrower, borrower);
+  repayAndWithdraw: {
+    call: ({ markets, params, borrower }) => markets.connect(borrower).repayAndWithdraw(params, 1, borrower, borrower),
+  },
+  claimIncome: { call: ({ markets, params, holder }) => markets.connect(holder).claimIncome(params, holder, holder) },
+  repayFromIncome: { call: ({ markets, params, borrower }) => markets.repayFromIncome(params, borrower) },
+  recover: {
+    call: async ({ markets, params, share, borrower, holder }) => {
+      await share.setSuccessor(borrower, holder);
+      await markets.connect(holder).recover(params, borrower);
     },
   },
-  "claimIncome with debt": {
-    call: ({ markets, params, borrower }) => markets.connect(borrower).claimIncome(params, borrower, borrower),
-    needsPrice: true,
-  },
-  "repayFromIncome of one's own": {
-    call: ({ markets, params, stranger }) => markets.connect(stranger).repayFromIncome(params, stranger),
-  },
-  "repayFromIncome of the unhealthy": {
-    call: ({ markets, params, keeper, stranger }) => markets.connect(keeper).repayFromIncome(params, stranger),
-    needsPrice: true,
-  },
-  liquidate: {
-    call: ({ markets, params, liquidator, stranger }) =>
-      markets.connect(liquidator).liquidate(params, stranger, usd(10), 0, "0x"),
-    needsPrice: true,
-  },
-  flag: {
-    call: ({ markets, params, keeper, stranger }) => markets.connect(keeper).flag(params, stranger),
-    needsPrice: true,
-  },
-  unflag: {
-    call: ({ markets, params, keeper, admin }) => markets.connect(keeper).unflag(params, admin),
-    needsPrice: true,
-  },
   accrueInterest: { call: ({ markets, params }) => markets.accrueInterest(params) },
-  setAuthorization: {
-    call: ({ markets, borrower, keeper }) => markets.connect(borrower).setAuthorization(keeper, true),
-  },
 };
 
 const STATES = {
-  sound: { isPaused: false, isStale: false },
-  paused: { isPaused: true, isStale: false },
-  "without a price that may be acted on": { isPaused: false, isStale: true },
-  "paused, and without a price": { isPaused: true, isStale: true },
+  sound: { isPaused: false, hasPrice: true },
+  paused: { isPaused: true, hasPrice: true },
+  "without a price": { isPaused: false, hasPrice: false },
 };
 
 describe("Markets: what works when", () => {
-  for (const [state, { isPaused, isStale }] of Object.entries(STATES)) {
+  for (const [state, { isPaused, hasPrice }] of Object.entries(STATES)) {
     describe(`while the market is ${state}`, () => {
-      for (const [title, { call, needsPrice = false, isDebt = false }] of Object.entries(VERBS)) {
-        const isRefused = (isPaused && isDebt) || (isStale && needsPrice);
+      for (const [title, { call, needsPrice = false, isLending = false, skipsInterest }] of Object.entries(VERBS)) {
+        const isRefused = (isPaused && isLending) || (!hasPrice && needsPrice);
         it(`${title} ${isRefused ? "is refused" : "works"}`, async () => {
-          const world = await networkHelpers.loadFixture(deployPair);
-          const { markets, params, id, seams } = world;
+          const world = await networkHelpers.loadFixture(deployBusy);
+          const { markets, params, id, oracle } = world;
           if (isPaused) await markets.pauseBorrowing(params);
-          if (isStale) await seams.setStale(true);
-          if (isPaused && isDebt)
+          if (!hasPrice) await oracle.set(0, false);
+          await pass(100n);
+          if (isPaused && isLending)
             await expect(call(world)).to.be.revertedWithCustomError(markets, "Market_BorrowingPaused").withArgs(id);
-          else if (isRefused) await expect(call(world)).to.be.revertedWithCustomError(seams, "MockSeams_Stale");
+          else if (isRefused) await expect(call(world)).to.be.revertedWithCustomError(oracle, "MockPrice_None");
           else await call(world);
+          if (!isRefused && !skipsInterest)
+            expect((await markets.market(id)).lastUpdateAt).to.equal(await networkHelpers.time.latest());
         });
       }
     });
   }
 
+  it("a price must be between 1 and 2^192", async () => {
+    const world = await networkHelpers.loadFixture(deployBusy);
+    const { markets, id, oracle } = world;
+    for (const price of [0n, 2n ** 192n + 1n, ethers.MaxUint256]) {
+      await oracle.set(price, true);
+      for (const { call } of Object.values(VERBS).filter(({ needsPrice }) => needsPrice))
+        await expect(call(world)).to.be.revertedWithCustomError(markets, "Market_BadPrice").withArgs(id, price);
+    }
+    for (const price of [1n, 2n ** 192n]) {
+      await oracle.set(price, true);
+      await VERBS["supply beside debt"]!.call(world);
+    }
+    await VERBS["borrow"]!.call(world);
+  });
+
+  it("a deposit needs a price beside a single share of debt, and none without", async () => {
+    const { markets, params, id, oracle, lender, borrower } = await networkHelpers.loadFixture(deployIndebted);
+    const own = markets.connect(lender);
+    await oracle.set(0, false);
+    await own.repay(params, 0, (await markets.position(id, borrower)).borrowShares - 1n, borrower, "0x");
+    await expect(own.supply(params, 1, 0, lender, "0x")).to.be.revertedWithCustomError(oracle, "MockPrice_None");
+    await own.repay(params, 0, 1, borrower, "0x");
+    await own.supply(params, 1, 0, lender, "0x");
+  });
+
   it("a pause concerns one market, emits an event, and ends when the market is resumed", async () => {
-    const { markets, params, id, borrower } = await networkHelpers.loadFixture(deployPair);
-    await markets.enableLltv(WAD / 2n);
-    const other = { ...params, lltv: WAD / 2n };
+    const { markets, params, id, borrower } = await networkHelpers.loadFixture(deployBusy);
+    await markets.enableLltv(WAD / 4n);
+    const other = { ...params, lltv: WAD / 4n };
     await markets.createMarket(other);
     await expect(markets.pauseBorrowing(params)).to.emit(markets, "PauseBorrowing").withArgs(id);
     expect(await markets.isBorrowingPaused(id)).to.equal(true);
@@ -128,7 +132,7 @@ describe("Markets: what works when", () => {
   });
 
   it("only their roles can pause and resume, and only an existing market", async () => {
-    const { markets, params, stranger } = await networkHelpers.loadFixture(deployPair);
+    const { markets, params, stranger } = await networkHelpers.loadFixture(deployBusy);
     for (const verb of ["pauseBorrowing", "resumeBorrowing"] as const) {
       await expect(markets.connect(stranger)[verb](params)).to.be.revertedWithCustomError(
         markets,
@@ -139,7 +143,7 @@ describe("Markets: what works when", () => {
   });
 
   it("a paused market keeps its income's book: collateral that pays income still does", async () => {
-    const { markets, params, borrower } = await networkHelpers.loadFixture(deployPair);
+    const { markets, params, borrower } = await networkHelpers.loadFixture(deployBusy);
     await markets.pauseBorrowing(params);
     const owed = await markets.claimableIncome(params, borrower);
     expect(owed).to.be.above(0n);

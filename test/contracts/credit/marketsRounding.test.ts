@@ -1,10 +1,8 @@
 import { expect } from "chai";
-import { deployWorld, ethers, idOf, networkHelpers, PAR, WAD, YEAR_SEC } from "../marketsWorld.ts";
+import { deployWorld, ethers, idOf, networkHelpers, PAR, payIncome, usd, WAD, YEAR_SEC } from "../marketsWorld.ts";
 import { down, up } from "../remainder.ts";
 
 const MILLION = 10n ** 6n;
-// What a liquidator gets for a unit at the flag: 1 + 1/5 · (1 / (1 − 0.3 · 0.2) − 1), rounded down.
-const INCENTIVE = 1_012_765_957_446_808_510n;
 // Totals of the odd market, with the virtual asset and shares.
 const [SUPPLIED, SUPPLY_SHARES] = [2178n, 1010n * MILLION];
 const [BORROWED, BORROW_SHARES] = [1870n, 702n * MILLION];
@@ -12,7 +10,7 @@ const [BORROWED, BORROW_SHARES] = [1870n, 702n * MILLION];
 /** A market in which 1009 were lent and 401 + 300 borrowed, a year ago at 100 %. Now a second's interest is nothing. */
 async function deployOdd() {
   const world = await deployWorld();
-  const { markets, lender, borrower, stranger, seams } = world;
+  const { markets, lender, borrower, stranger } = world;
   const irm = await ethers.deployContract("KinkedRate", [WAD, WAD, WAD, WAD / 2n]);
   await markets.enableIrm(irm);
   const params = { ...world.params, irm: await irm.getAddress() };
@@ -31,9 +29,7 @@ async function deployOdd() {
   const { totalSupplyAssets, totalSupplyShares, totalBorrowAssets, totalBorrowShares } = await markets.market(id);
   expect([totalSupplyAssets + 1n, totalSupplyShares + MILLION]).to.deep.equal([SUPPLIED, SUPPLY_SHARES]);
   expect([totalBorrowAssets + 1n, totalBorrowShares + MILLION]).to.deep.equal([BORROWED, BORROW_SHARES]);
-  /** Sets a price at which `shares` of collateral cost a liquidator `assets` and less than a unit more. */
-  const setCost = (assets: bigint, shares: bigint) => seams.setPrice(up(down(assets * PAR, shares) * INCENTIVE, WAD));
-  return { ...world, params, id, setCost };
+  return { ...world, params, id };
 }
 
 type Odd = Awaited<ReturnType<typeof deployOdd>>;
@@ -94,13 +90,37 @@ describe("Markets: every amount is rounded against the caller", () => {
   }
 
   it("debt is rounded up; the worth of collateral and what may be owed on it are rounded down", async () => {
-    const { markets, params, id, borrower, seams } = await networkHelpers.loadFixture(deployOdd);
-    await seams.setPrice(PAR / 3n);
-    const owed = up(401n * MILLION * BORROWED, BORROW_SHARES);
-    const most = down(4n * down(10_009n, 3n), 5n);
-    await expect(markets.flag(params, borrower))
-      .to.be.revertedWithCustomError(markets, "Market_Healthy")
-      .withArgs(id, borrower.address, owed, most);
+    const { markets, params, id, borrower, oracle } = await networkHelpers.loadFixture(deployOdd);
+    await oracle.set(PAR / 7n, true);
+    const addedShares = up(BORROW_SHARES, BORROWED);
+    const owed = up((401n * MILLION + addedShares) * (BORROWED + 1n), BORROW_SHARES + addedShares);
+    await expect(markets.connect(borrower).borrow(params, 1, 0, borrower, borrower))
+      .to.be.revertedWithCustomError(markets, "Market_Unhealthy")
+      .withArgs(id, borrower.address, owed, down(down(10_009n, 7n), 2n));
+  });
+
+  it("shares that leave take their part of the debt's shares, and those their assets, rounded up", async () => {
+    const { markets, params, id, borrower } = await networkHelpers.loadFixture(deployOdd);
+    const debtShares = up(401n * MILLION * 1000n, 10_009n);
+    await expect(markets.connect(borrower).repayAndWithdraw(params, 1000, borrower, borrower))
+      .to.emit(markets, "Repay")
+      .withArgs(id, borrower, borrower, up(debtShares * BORROWED, BORROW_SHARES), debtShares);
+  });
+
+  it("held money that is taken back repays shares, rounded down, and leaves the interest owed", async () => {
+    const { markets, params, id, admin, borrower } = await networkHelpers.loadFixture(deployOdd);
+    await expect(markets.settleLoan(params, borrower))
+      .to.emit(markets, "Repay")
+      .withArgs(id, admin, borrower, 401, down(401n * BORROW_SHARES, BORROWED));
+  });
+
+  it("income that is exactly the debt, rounded up, repays its shares and no more", async () => {
+    const odd = await networkHelpers.loadFixture(deployOdd);
+    const { markets, params, id, admin, borrower } = odd;
+    await payIncome(odd, usd(1000));
+    await expect(markets.repayFromIncome(params, borrower))
+      .to.emit(markets, "Repay")
+      .withArgs(id, admin, borrower, up(401n * MILLION * BORROWED, BORROW_SHARES), 401n * MILLION);
   });
 
   it("income of collateral is rounded down per share, and again for a position", async () => {
@@ -148,86 +168,5 @@ describe("Markets: every amount is rounded against the caller", () => {
     await expect(markets.accrueInterest(market))
       .to.emit(markets, "AccrueInterest")
       .withArgs(id, rate, interest, feeShares);
-  });
-});
-
-describe("Markets: a liquidation repays up and seizes down", () => {
-  /** Liquidates and compares what is repaid, in assets and shares, seized, and lost, in assets and shares. */
-  async function expectLiquidation(odd: Odd, asked: [bigint, bigint], ...amounts: bigint[]) {
-    const { markets, params, id, liquidator, borrower } = odd;
-    await expect(markets.connect(liquidator).liquidate(params, borrower, ...asked, "0x"))
-      .to.emit(markets, "Liquidate")
-      .withArgs(id, liquidator.address, borrower.address, ...amounts);
-  }
-  const sharesFor = (assets: bigint) => up(assets * BORROW_SHARES, BORROWED);
-  const assetsFor = (shares: bigint) => up(shares * BORROWED, BORROW_SHARES);
-  const seizedFor = (shares: bigint, price: bigint) => down(down(shares * BORROWED, BORROW_SHARES) * PAR, price);
-  // 1009 shares of collateral cost 119 and a trace: the price itself is rounded up.
-  const price = up(119n * PAR, 1009n);
-
-  it("by collateral, its price, its worth, the debt's shares and their assets are rounded up", async () => {
-    const odd = await networkHelpers.loadFixture(deployOdd);
-    await odd.setCost(119n, 1009n);
-    await expectLiquidation(odd, [1009n, 0n], assetsFor(sharesFor(120n)), sharesFor(120n), 1009n, 0n, 0n);
-  });
-
-  it("by debt, its assets and the collateral for them are rounded down", async () => {
-    const odd = await networkHelpers.loadFixture(deployOdd);
-    await odd.setCost(119n, 1009n);
-    const shares = 100_000_007n;
-    await expectLiquidation(odd, [0n, shares], assetsFor(shares), shares, seizedFor(shares, price), 0n, 0n);
-  });
-
-  it("the same holds if more collateral was asked for than the debt is worth", async () => {
-    const odd = await networkHelpers.loadFixture(deployOdd);
-    await odd.setCost(119n, 1009n);
-    const shares = 401n * MILLION;
-    await expectLiquidation(odd, [10_009n, 0n], assetsFor(shares), shares, seizedFor(shares, price), 0n, 0n);
-  });
-
-  it("taking all collateral for a part of the debt rounds the cost up, and the loss of the rest too", async () => {
-    const odd = await networkHelpers.loadFixture(deployOdd);
-    await odd.setCost(494n, 10_009n);
-    const shares = sharesFor(495n);
-    const lostShares = 401n * MILLION - shares;
-    const lost = up(lostShares * (BORROWED - assetsFor(shares)), BORROW_SHARES - shares);
-    await expectLiquidation(odd, [0n, 401n * MILLION], assetsFor(shares), shares, 10_009n, lost, lostShares);
-  });
-
-  it("debt that buys exactly all collateral is repaid as asked", async () => {
-    const odd = await networkHelpers.loadFixture(deployOdd);
-    await odd.setCost(4940n, 100_095n); // 494 buy 10,009.5 shares
-    const shares = sharesFor(494n) + 1000n;
-    const lostShares = 401n * MILLION - shares;
-    const lost = up(lostShares * (BORROWED - assetsFor(shares)), BORROW_SHARES - shares);
-    await expectLiquidation(odd, [0n, shares], assetsFor(shares), shares, 10_009n, lost, lostShares);
-  });
-
-  it("the bonus is rounded down: what is taken off, the full bonus, and the fifth of it at the flag", async () => {
-    const { markets, params, borrower } = await networkHelpers.loadFixture(deployWorld);
-    const lltv = (77n * WAD) / 100n + 4n;
-    const off = down(3n * (WAD - lltv), 10n);
-    const bonus = down(down(WAD * WAD, WAD - off) - WAD, 5n);
-    expect(await markets.liquidationBonusWad({ ...params, lltv }, borrower)).to.equal(bonus);
-  });
-
-  it("the asked price less the bonus is rounded up, and starts at the highest price that a market takes", async () => {
-    const { markets, params, lender, borrower } = await networkHelpers.loadFixture(deployWorld);
-    const source = await ethers.deployContract("MockEntryPrice");
-    const market = { ...params, oracle: await source.getAddress() };
-    await markets.createMarket(market);
-    await source.set(PAR, PAR);
-    await markets.connect(lender).supply(market, 10_000, 0, lender, "0x");
-    await markets.connect(borrower).supplyCollateral(market, 10_009, borrower, "0x");
-    await markets.connect(borrower).borrow(market, 5000, 0, borrower, borrower);
-    for (const [entryPrice, askedPrice] of [
-      [PAR, PAR],
-      [ethers.MaxUint256, 2n ** 192n],
-    ] as const) {
-      await source.set(PAR / 2n, entryPrice);
-      await expect(markets.liquidate(market, borrower, 1, 0, "0x"))
-        .to.be.revertedWithCustomError(markets, "Market_PriceAbove")
-        .withArgs(idOf(market), up(askedPrice * WAD, INCENTIVE), PAR / 2n);
-    }
   });
 });

@@ -1,5 +1,15 @@
 import { expect } from "chai";
-import { deployIndebted, ethers, networkHelpers, PAR, usd, WAD } from "../marketsWorld.ts";
+import { deployIndebted, ethers, networkHelpers, PAR, payOut, usd, WAD, type MarketWorld } from "../marketsWorld.ts";
+
+/** Opens a market in another token, for shares of their own, of which the borrower has 1,000. */
+async function openMarketIn({ markets, params, borrower }: MarketWorld, loanToken: string) {
+  const share = await ethers.deployContract("MockShare", [loanToken, 6]);
+  const market = { ...params, loanToken, collateralToken: await share.getAddress() };
+  await markets.createMarket(market);
+  await share.mint(borrower, usd(1000));
+  await share.connect(borrower).approve(markets, usd(1000));
+  return market;
+}
 
 describe("Markets and tokens", () => {
   for (const [decimals, loanUnit] of [
@@ -8,48 +18,50 @@ describe("Markets and tokens", () => {
     [18, WAD],
   ] as const) {
     it(`a loan token of ${decimals} decimals, priced in its own units`, async () => {
-      const { markets, params, share, seams, lender, borrower } = await networkHelpers.loadFixture(deployIndebted);
+      const world = await networkHelpers.loadFixture(deployIndebted);
+      const { markets, oracle, lender, borrower } = world;
       const loan = await ethers.deployContract("MockToken", [decimals]);
-      const market = { ...params, loanToken: await loan.getAddress() };
-      await seams.setPrice((PAR * loanUnit) / usd(1));
-      await markets.createMarket(market);
+      const market = await openMarketIn(world, await loan.getAddress());
+      await oracle.set((PAR * loanUnit) / usd(1), true);
       await loan.mint(lender, 1000n * loanUnit);
       await loan.connect(lender).approve(markets, 1000n * loanUnit);
       await markets.connect(lender).supply(market, 1000n * loanUnit, 0, lender, "0x");
       await markets.connect(borrower).supplyCollateral(market, usd(100), borrower, "0x");
       await expect(
-        markets.connect(borrower).borrow(market, 80n * loanUnit + 1n, 0, borrower, borrower),
+        markets.connect(borrower).borrow(market, 50n * loanUnit + 1n, 0, borrower, borrower),
       ).to.be.revertedWithCustomError(markets, "Market_Unhealthy");
-      await expect(
-        markets.connect(borrower).borrow(market, 80n * loanUnit, 0, borrower, borrower),
-      ).to.changeTokenBalance(ethers, loan, borrower, 80n * loanUnit);
-      expect(await share.balanceOf(markets)).to.equal(usd(1100));
+      await markets.connect(borrower).borrow(market, 50n * loanUnit, 0, borrower, borrower);
+      await expect(payOut(world, borrower, market)).to.changeTokenBalance(ethers, loan, borrower, 50n * loanUnit);
     });
   }
 
   it("a token that returns nothing works through every verb", async () => {
-    const { markets, params, id, seams, lender, borrower, liquidator } =
-      await networkHelpers.loadFixture(deployIndebted);
+    const world = await networkHelpers.loadFixture(deployIndebted);
+    const { markets, oracle, lender, borrower } = world;
     const tether = await ethers.deployContract("MockTether");
-    const market = { ...params, loanToken: await tether.getAddress() };
-    await markets.createMarket(market);
-    for (const account of [lender, borrower, liquidator]) {
-      await tether.mint(account, usd(1000));
-      await tether.connect(account).approve(markets, usd(1000));
+    const market = await openMarketIn(world, await tether.getAddress());
+    for (const account of [lender, borrower]) {
+      await tether.mint(account, 1000);
+      await tether.connect(account).approve(markets, 1000);
     }
-    await markets.connect(lender).supply(market, usd(1000), 0, lender, "0x");
-    await markets.connect(borrower).supplyCollateral(market, usd(100), borrower, "0x");
-    await markets.connect(borrower).borrow(market, usd(80), 0, borrower, borrower);
-    await markets.connect(borrower).repay(market, usd(10), 0, borrower, "0x");
-    await seams.setPrice(PAR / 2n);
-    await markets.connect(liquidator).liquidate(market, borrower, usd(100), 0, "0x");
-    await markets.connect(lender).withdraw(market, usd(900), 0, lender, lender);
-    expect(await tether.balanceOf(lender)).to.equal(usd(900));
-    expect((await markets.market(id)).totalBorrowAssets).to.equal(usd(500));
+    const [asLender, asBorrower] = [markets.connect(lender), markets.connect(borrower)];
+    await asLender.supply(market, 1000, 0, lender, "0x");
+    await asBorrower.supplyCollateral(market, 200, borrower, "0x");
+    await asBorrower.borrow(market, 80, 0, borrower, borrower);
+    await payOut(world, borrower, market);
+    await asBorrower.repay(market, 10, 0, borrower, "0x");
+    await asBorrower.repayAndWithdraw(market, 100, borrower, borrower);
+    await asLender.withdraw(market, 900, 0, lender, lender);
+    await oracle.setEnding(true);
+    await asLender.collect(market, lender, lender);
+    // The borrower still owes 35. The virtual shares keep nothing of the rest.
+    expect([await tether.balanceOf(lender), await tether.balanceOf(borrower)]).to.deep.equal([965n, 1035n]);
   });
 
   it("a token that delivers less, returns false, or is paused is refused, state unchanged", async () => {
-    const { markets, params, id, loan, lender, borrower } = await networkHelpers.loadFixture(deployIndebted);
+    const { markets, params, id, loan, oracle, lender, borrower } = await networkHelpers.loadFixture(deployIndebted);
+    await markets.connect(borrower).borrow(params, usd(1), 0, borrower, borrower);
+    await oracle.setAlive(await networkHelpers.time.latest());
     const before = [await markets.market(id), await markets.position(id, lender), await markets.position(id, borrower)];
     const payIn = [
       () => markets.connect(lender).supply(params, usd(100), 0, lender, "0x"),
@@ -57,7 +69,7 @@ describe("Markets and tokens", () => {
     ];
     const payOut = [
       () => markets.connect(lender).withdraw(params, usd(100), 0, lender, lender),
-      () => markets.connect(borrower).borrow(params, usd(1), 0, borrower, borrower),
+      () => markets.settleLoan(params, borrower),
     ];
     await loan.setFee(1);
     for (const verb of payIn) {
@@ -84,8 +96,7 @@ describe("Markets and tokens", () => {
   });
 
   it("a blacklisted lender or borrower blocks nobody else, and may name another receiver", async () => {
-    const { markets, params, loan, lender, borrower, liquidator, stranger, seams } =
-      await networkHelpers.loadFixture(deployIndebted);
+    const { markets, params, loan, lender, borrower, stranger } = await networkHelpers.loadFixture(deployIndebted);
     await markets.connect(stranger).supply(params, usd(100), 0, stranger, "0x");
     for (const account of [lender, borrower]) await loan.setBlacklisted(account, true);
     await expect(markets.connect(lender).withdraw(params, usd(1), 0, lender, lender)).to.be.revertedWithCustomError(
@@ -95,8 +106,7 @@ describe("Markets and tokens", () => {
     await markets.connect(lender).withdraw(params, usd(1), 0, lender, stranger);
     await markets.connect(stranger).withdraw(params, usd(99), 0, stranger, stranger);
     await markets.connect(stranger).repay(params, usd(1), 0, borrower, "0x");
-    await seams.setPrice(PAR / 2n);
-    await markets.connect(liquidator).liquidate(params, borrower, usd(1000), 0, "0x");
+    await markets.repayFromIncome(params, borrower);
   });
 
   describe("with a hook before balances change", () => {
@@ -107,6 +117,7 @@ describe("Markets and tokens", () => {
         markets.interface.encodeFunctionData(name as never, args as never);
       // The token itself is the attacker, and everybody has authorized it.
       for (const account of [lender, borrower]) await markets.connect(account).setAuthorization(loan, true);
+      await world.authority.getFunction("grantRole")(0, loan, 0);
       const inner: [string, unknown[]][] = [
         ["supply", [params, 1, 0, lender.address, "0x"]],
         ["withdraw", [params, 1, 0, lender.address, stranger.address]],
@@ -114,11 +125,12 @@ describe("Markets and tokens", () => {
         ["repay", [params, 1, 0, borrower.address, "0x"]],
         ["supplyCollateral", [params, 1, borrower.address, "0x"]],
         ["withdrawCollateral", [params, 1, borrower.address, stranger.address]],
-        ["liquidate", [params, borrower.address, 1, 0, "0x"]],
+        ["repayAndWithdraw", [params, 1, borrower.address, stranger.address]],
         ["claimIncome", [params, borrower.address, stranger.address]],
         ["repayFromIncome", [params, borrower.address]],
-        ["flag", [params, borrower.address]],
-        ["unflag", [params, borrower.address]],
+        ["settleLoan", [params, borrower.address]],
+        ["collect", [params, lender.address, stranger.address]],
+        ["recover", [params, borrower.address]],
         ["accrueInterest", [params]],
         ["createMarket", [params]],
       ];
@@ -134,24 +146,17 @@ describe("Markets and tokens", () => {
       expect((await markets.position(id, stranger)).supplyShares).to.equal(0n);
     });
 
-    it("a position, its flag and its bonus read in the middle of a verb are those after it", async () => {
-      const { markets, params, id, loan, seams, borrower, liquidator } =
-        await networkHelpers.loadFixture(deployIndebted);
-      await seams.setPrice((PAR * 60n) / 100n);
-      const views = {
-        flaggedAt: [id, borrower.address],
-        liquidationBonusWad: [params, borrower.address],
-        position: [id, borrower.address],
-      };
-      for (const [name, args] of Object.entries(views)) {
-        const data = markets.interface.encodeFunctionData(name as never, args as never);
-        await loan.setHook(markets, data);
-        const tx = await markets.connect(liquidator).liquidate(params, borrower, usd(1), 0, "0x");
-        expect(await loan.hookPassed()).to.equal(true);
-        const inside = await loan.hookWord();
-        const after = await ethers.provider.call({ to: await markets.getAddress(), data, blockTag: tx.blockNumber! });
-        expect(inside, name).to.equal(after.slice(0, 66));
-      }
+    it("held and collected money read in the middle of a verb are those after it", async () => {
+      const world = await networkHelpers.loadFixture(deployIndebted);
+      const { markets, params, id, loan, oracle, lender, borrower } = world;
+      await markets.connect(borrower).borrow(params, usd(1), 0, borrower, borrower);
+      await loan.setHook(markets, markets.interface.encodeFunctionData("heldLoan", [id, borrower.address]));
+      await payOut(world, borrower);
+      expect([await loan.hookPassed(), BigInt(await loan.hookWord())]).to.deep.equal([true, 0n]);
+      await oracle.setEnding(true);
+      await loan.setHook(markets, markets.interface.encodeFunctionData("collectedAssets", [id, lender.address]));
+      await markets.connect(lender).collect(params, lender, lender);
+      expect(BigInt(await loan.hookWord())).to.equal(await markets.collectedAssets(id, lender));
     });
 
     it("totals read in the middle of a verb are those after it", async () => {

@@ -5,7 +5,7 @@ import { DAY_SEC, deployValuation, ethers, MAX_AGE_SEC, MODEL, networkHelpers, p
 const { time } = networkHelpers;
 const NO_DATA = "No data present";
 
-/** A facility with cash of 150 for the 100 shares of its one class, in tokens of so many decimals, appraised. */
+/** A facility with cash of 150 for the 100 shares of its first class, in tokens of so many decimals, and a lot without value. */
 async function deployClass(decimals = 6, sequencer: string = ethers.ZeroAddress) {
   const [admin] = await ethers.getSigners();
   const loan = await ethers.deployContract("MockToken", [decimals]);
@@ -16,13 +16,17 @@ async function deployClass(decimals = 6, sequencer: string = ethers.ZeroAddress)
   const valuation = await ethers.deployContract("Valuation", [authority, seams, seams, letting, index, MAX_AGE_SEC]);
   const share = await ethers.deployContract("MockShare", [loan, 18]);
   await share.mint(admin!, 100n * WAD);
-  await seams.addClass(share, 0);
+  await seams.addClass(share, 2n ** 120n);
+  await seams.addClass(await ethers.deployContract("MockShare", [loan, 18]), 0);
+  const startAt = BigInt(await time.latest());
+  await valuation.setCurve(MODEL, startAt, 90n * DAY_SEC, 0, [0]);
+  await pledge({ seams, startAt }, 1, 4);
   const unit = 10n ** BigInt(decimals);
   await seams.setLedger(150n * unit, 0);
   const price = await ethers.deployContract("ClassPrice", [valuation, seams, 0, sequencer]);
   const appraise = async () => {
     await seams.setReportedUntil(await time.latest());
-    await valuation.appraise(seams, []);
+    await valuation.appraise(seams, [1]);
     return (await valuation.appraisal(seams)).computedAt;
   };
   return { loan, seams, valuation, share, unit, price, appraise };
@@ -52,13 +56,6 @@ describe("ClassPrice", () => {
     expect(await price.classToken()).to.equal(await share.getAddress());
   });
 
-  it("has an entry price of 0 for a class without shares", async () => {
-    const { price, share } = await deployClass();
-    const [admin] = await ethers.getSigners();
-    await share.burn(admin!, 100n * WAD);
-    expect(await price.entryPrice()).to.equal(0n);
-  });
-
   it("answers the highest price that fits into 96 bits, and none above it", async () => {
     const { price, valuation, seams, appraise } = await deployClass(18);
     await appraise();
@@ -68,16 +65,6 @@ describe("ClassPrice", () => {
     await expect(price.latestRoundData())
       .to.be.revertedWithCustomError(valuation, "Valuation_BadPrice")
       .withArgs(seams, 0, 2n ** 96n);
-  });
-
-  it("does not call a class worthless whose lot has no curve, and names the model", async () => {
-    const { price, valuation, seams } = await deployClass();
-    const startAt = BigInt(await time.latest());
-    await seams.setLedger(0, 0);
-    await seams.setReportedUntil(startAt);
-    await pledge({ seams, startAt }, 1, 4);
-    await valuation.appraise(seams, [1]);
-    await expect(price.isWorthless()).to.be.revertedWithCustomError(valuation, "Valuation_NoCurve").withArgs(MODEL);
   });
 
   it("has the latest round, under the time of its oldest input, and no other", async () => {
@@ -101,18 +88,6 @@ describe("ClassPrice", () => {
     expect((await price.latestRoundData()).updatedAt).to.equal(computedAt);
   });
 
-  it("reports a class as worthless only if that is known", async () => {
-    const { price, valuation, seams, appraise } = await deployClass();
-    await expect(price.isWorthless()).to.be.revertedWithCustomError(valuation, "Valuation_Stale");
-    await appraise();
-    expect(await price.isWorthless()).to.equal(false);
-    await seams.setLedger(0, 0);
-    expect(await price.isWorthless()).to.equal(true);
-    await expect(price.price()).to.be.revertedWithCustomError(valuation, "Valuation_BadPrice");
-    await time.increase(DAY_SEC + 100n);
-    await expect(price.isWorthless()).to.be.revertedWithCustomError(valuation, "Valuation_Stale");
-  });
-
   it("reverts where there is no price, a void one or a bad one, and follows a fall at once", async () => {
     const { price, appraise, valuation, seams, unit } = await deployClass();
     const refuse = (error: string) =>
@@ -129,7 +104,6 @@ describe("ClassPrice", () => {
     await valuation.setHaircuts([0, 0, 0, 0, 0], [0, 0, 0, 0, 10_000]);
     await refuse("Valuation_Stale");
     const startAt = BigInt(await time.latest());
-    await pledge({ seams, startAt }, 1, 4);
     const appraiseAt = async (residualBps: number, lotIds: number[]) => {
       await valuation.setCurve(MODEL, startAt, 90n * DAY_SEC, 0, [residualBps]);
       await valuation.appraise(seams, lotIds);

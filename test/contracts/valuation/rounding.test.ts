@@ -152,19 +152,4 @@ describe("Valuation: rounding", () => {
     expect((await appraise()).contractedAssets).to.equal(0n);
     expect(await networkHelpers.time.latest()).to.equal(asOfAt);
   });
-
-  it("rounds the entry price of a class down", async () => {
-    const { seams, loan, admin } = world;
-    const values = await ethers.deployContract("MockValuation");
-    const share = await ethers.deployContract("MockShare", [loan, 6]);
-    await share.mint(admin, 7n);
-    await seams.addClass(share, 0);
-    await values.setAssets(seams, 0, 0n, 5n);
-    const price = await ethers.deployContract("ClassPrice", [values, seams, 0, ethers.ZeroAddress]);
-    // 5/7 = 0.714285…, with 36 decimals
-    expect(await price.entryPrice()).to.equal(714_285_714_285_714_285_714_285_714_285_714_285n);
-    // A class that is fully covered has one price, so its entry price has the 18 decimals of the exit price.
-    await values.setAssets(seams, 0, 5n, 5n);
-    expect(await price.entryPrice()).to.equal(714_285_714_285_714_285n * WAD);
-  });
 });

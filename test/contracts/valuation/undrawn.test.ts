@@ -12,7 +12,10 @@ describe("Valuation: a facility whose sponsor can still draw", () => {
     const { facility } = await raised(w, []);
     const source = await w.ethers.deployContract("ClassPrice", [valuation, facility, A, ZeroAddress]);
     const lotValue = await w.ethers.getContractAt("LotValue", await valuation.lotValue());
-    const hasNoPrice = () => expect(source.price()).to.be.revertedWithCustomError(source, "ClassPrice_NotDrawn");
+    const hasNoPrice = async () => {
+      await expect(source.latestRoundData()).to.be.revertedWithCustomError(source, "ClassPrice_NotDrawn");
+      await expect(source.price()).to.be.revertedWithCustomError(source, "ClassPrice_NoLoans");
+    };
     const isKnown = () => lotValue.isKnown(facility, R, 1_000_000n * UNIT, false);
 
     await hasNoPrice();
