@@ -7,8 +7,7 @@ import { RENTING_ACTIONS } from "./compute/renting.ts";
 import { SELLING_ACTIONS } from "./compute/selling.ts";
 import { revokeCredential } from "./credentials.ts";
 import { FILL_ACTIONS } from "./trading/fills.ts";
-import { LIQUIDATION_ACTIONS } from "./lending/liquidation.ts";
-import { MARKET_ACTIONS } from "./lending/markets.ts";
+import { MARKET_ACTIONS } from "./lending/verbs.ts";
 import { ORDER_ACTIONS } from "./trading/orders.ts";
 import { DELIVERING_ACTIONS } from "./power/delivering.ts";
 import { PAYING_ACTIONS } from "./power/paying.ts";
@@ -56,7 +55,6 @@ export const CATALOGUE: readonly Action[] = [
   ...FILL_ACTIONS,
   ...ORDER_ACTIONS,
   ...MARKET_ACTIONS,
-  ...LIQUIDATION_ACTIONS,
   recoverWallet,
 
   // compute

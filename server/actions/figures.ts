@@ -31,11 +31,6 @@ export function price(priceWad: bigint, { symbol }: Pick<Unit, "symbol">): Figur
   return amount(priceWad, { symbol, decimalCount: 18 }, 4);
 }
 
-/** A ratio with 18 decimals, such as the health of a loan. */
-export function ratio(ratioWad: bigint): Figure {
-  return amount(ratioWad, { symbol: "", decimalCount: 18 }, 2);
-}
-
 export function percent(bps: bigint, digitCount = 2): Figure {
   return { kind: "percent", bps, digitCount };
 }

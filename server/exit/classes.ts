@@ -1,6 +1,6 @@
 import { claim as classClaim, refundPlan } from "../actions/shares/shares.ts";
 import { collect } from "./leases.ts";
-import { claimIncome } from "./loans.ts";
+import { claimIn } from "./loans.ts";
 import { facilitiesOf, marketsOf, stateOf, type Choice, type FacilityPlace } from "./places.ts";
 import { attempt, attemptPlan, type Exit, type Holder } from "./steps.ts";
 import { catchUp } from "./upkeep.ts";
@@ -27,7 +27,7 @@ export async function claim(exit: Exit, choice: Choice): Promise<void> {
         facility.withdraw.populateTransaction(account),
       );
   }
-  for (const market of await marketsOf(exit, choice)) await claimIncome(exit, market);
+  for (const market of await marketsOf(exit, choice)) await claimIn(exit, market);
   for (const asset of exit.assets) await collect(exit, asset);
 }
 
@@ -52,12 +52,14 @@ export async function hasStake(holder: Holder, place: FacilityPlace, indirect: r
   return place.classTokens.some((token) => indirect.includes(token)) || (await sharesIn(holder, place)) > 0n;
 }
 
-/** The tokens that the account has posted as collateral. */
+/** The tokens that the account has posted as collateral, or whose income repays the loans from its deposits. */
 export async function postedTokens(holder: Holder, choice: Choice): Promise<string[]> {
   const tokens: string[] = [];
   for (const { id, params } of await marketsOf(holder, choice)) {
-    const { collateralShares } = await holder.contracts.markets.position(id, holder.account);
-    if (collateralShares > 0n) tokens.push(params.collateralToken);
+    const { markets, released } = holder.contracts;
+    const { collateralShares, supplyShares } = await markets.position(id, holder.account);
+    const isLender = released === undefined && supplyShares > 0n && (await markets.market(id)).totalBorrowShares > 0n;
+    if (collateralShares > 0n || isLender) tokens.push(params.collateralToken);
   }
   return tokens;
 }

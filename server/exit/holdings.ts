@@ -1,4 +1,6 @@
-import { owedAssets, suppliedAssets } from "../model/market.ts";
+import { findDepositClaim } from "../model/depositWorth.ts";
+import { findDepositCash, owedAssets } from "../model/market.ts";
+import { minus } from "../protocol/bigints.ts";
 import { readInPages } from "../protocol/pages.ts";
 import { incomeOf } from "./loans.ts";
 import { marketNow } from "../actions/lending/marketNow.ts";
@@ -20,7 +22,7 @@ export interface Holding {
 /** All that an account has or owes in a deployment. */
 export async function holdingsOf(holder: Holder, choice: Choice): Promise<Holding[]> {
   const { contracts, account } = holder;
-  const { leases, markets, classToken } = contracts;
+  const { leases, classToken } = contracts;
   const holdings: Holding[] = [];
   const add = (place: string, what: string, units: bigint, token?: string, rounding?: "up") => {
     const shown = holder.amount(units, token, rounding);
@@ -48,13 +50,16 @@ export async function holdingsOf(holder: Holder, choice: Choice): Promise<Holdin
   for (const market of await marketsOf(holder, choice)) {
     const place = `market ${market.id}`;
     const { loanToken, collateralToken } = market.params;
-    const { supplyShares, borrowShares, collateralShares } = await markets.position(market.id, account);
-    add(place, "shares as collateral", collateralShares, collateralToken);
+    const { totals, position, state, isCreated } = await marketNow(holder, market, account);
+    if (!isCreated) continue;
+    add(place, "shares as collateral", position.collateralShares, collateralToken);
     add(place, "income of the collateral", await incomeOf(holder, market), loanToken);
-    if (supplyShares + borrowShares === 0n) continue;
-    const { totals } = await marketNow(holder, market, account);
-    add(place, "lent", suppliedAssets(totals, supplyShares), loanToken);
-    add(place, "you owe", owedAssets(totals, borrowShares), loanToken, "up");
+    add(place, "held money of your loan", position.heldAssets, loanToken);
+    add(place, "you owe", owedAssets(totals, position.borrowShares), loanToken, "up");
+    const cashAssets = findDepositCash(totals, position, state);
+    add(place, `lent, to ${state.isWindingUp ? "collect" : "withdraw"} now`, cashAssets, loanToken);
+    add(place, "lent, only if borrowers repay", minus(findDepositClaim(totals, position), cashAssets), loanToken);
+    add(place, "collected so far", position.collectedAssets, loanToken);
   }
   const leaseIds = await leasesOf(holder, account, choice);
   const ownLeases = await readInPages(leaseIds, async (leaseId) => [leaseId, await leases.lease(leaseId)] as const);

@@ -1,7 +1,10 @@
-import { claimIncome as incomeClaim, marketPlan, repayFromIncome } from "../actions/lending/markets.ts";
-import { liquidAssets, owedAssets, suppliedAssets } from "../model/market.ts";
-import { answerOrRefusal } from "../protocol/contracts.ts";
+import { claimIncome as incomeClaim, repayFromIncome } from "../actions/lending/income.ts";
+import { movesPlan, type Move } from "../actions/lending/loans.ts";
 import { marketNow, type MarketPlace } from "../actions/lending/marketNow.ts";
+import { owedAssets } from "../model/market.ts";
+import { answerOrRefusal } from "../protocol/contracts.ts";
+import { keepDeposit, withdraw } from "./deposits.ts";
+import { nameMarket, settleOwnLoan } from "./lending.ts";
 import { marketsOf, type Choice } from "./places.ts";
 import { attemptPlan, type Exit, type Holder } from "./steps.ts";
 
@@ -17,23 +20,33 @@ export async function close(exit: Exit, choice: Choice): Promise<void> {
   const { account, contracts } = exit;
   for (const place of await marketsOf(exit, choice)) {
     await repayIn(exit, place);
-    const { supplyShares, borrowShares, collateralShares } = await contracts.markets.position(place.id, account);
+    const { borrowShares, collateralShares } = await contracts.markets.position(place.id, account);
     if (borrowShares === 0n && collateralShares > 0n)
       await attemptPlan(
         exit,
-        `take all your collateral out of ${nameOf(place)}`,
-        marketPlan(exit, place, "withdrawCollateral", "all"),
+        `take all your collateral out of ${nameMarket(place)}`,
+        planMove(exit, place, "withdrawCollateral", "all"),
       );
     await claimIncome(exit, place);
-    if (supplyShares > 0n) await withdraw(exit, place);
+    await withdraw(exit, place);
   }
 }
 
-/** Claims what the account's collateral has earned in a market. */
-export async function claimIncome(exit: Exit, place: MarketPlace): Promise<void> {
+/** Does what is due for the account's loan and deposit, and takes what a market has for it, without closing either. */
+export async function claimIn(exit: Exit, place: MarketPlace): Promise<void> {
+  if (exit.contracts.released !== undefined) return await claimIncome(exit, place);
+  await sweepOwnLoan(exit, place);
+  await settleOwnLoan(exit, place);
+  await claimIncome(exit, place);
+  await keepDeposit(exit, place);
+}
+
+/** Claims what the account's collateral has earned. Only an older market pays that out beside debt. */
+async function claimIncome(exit: Exit, place: MarketPlace): Promise<void> {
+  if (exit.contracts.released === undefined && (await hasDebt(exit, place))) return;
   const assets = await incomeOf(exit, place);
   if (assets === 0n) return;
-  const text = `claim ${exit.amount(assets, place.params.loanToken)} that your collateral earned in ${nameOf(place)}`;
+  const text = `claim ${exit.amount(assets, place.params.loanToken)} that your collateral earned in ${nameMarket(place)}`;
   await attemptPlan(exit, text, incomeClaim.plan(exit, { market: place }));
 }
 
@@ -43,48 +56,48 @@ export async function incomeOf({ contracts, account }: Holder, { params }: Marke
   return typeof assets === "bigint" ? assets : 0n;
 }
 
+async function sweepOwnLoan(exit: Exit, place: MarketPlace): Promise<void> {
+  if (!(await hasDebt(exit, place)) || (await incomeOf(exit, place)) === 0n) return;
+  const text = `repay your loan in ${nameMarket(place)} from the income of its collateral`;
+  await attemptPlan(exit, text, repayFromIncome.plan(exit, { market: place }));
+}
+
+async function hasDebt({ contracts, account }: Holder, { id }: MarketPlace): Promise<boolean> {
+  return (await contracts.markets.position(id, account)).borrowShares > 0n;
+}
+
+async function readDebt(exit: Exit, place: MarketPlace) {
+  const { totals, position } = await marketNow(exit, place, exit.account);
+  const walletAssets = await exit.contracts.classToken(place.params.loanToken).balanceOf(exit.account);
+  return { debtAssets: owedAssets(totals, position.borrowShares), walletAssets };
+}
+
 async function repayIn(exit: Exit, place: MarketPlace): Promise<void> {
-  const { account, contracts, amount } = exit;
-  const { id, params } = place;
-  if ((await contracts.markets.position(id, account)).borrowShares === 0n) return;
-  if ((await incomeOf(exit, place)) > 0n) {
-    const text = `repay your loan in ${nameOf(place)} from the income of its collateral`;
-    await attemptPlan(exit, text, repayFromIncome.plan(exit, { market: place }));
-  }
-  const { totals, position } = await marketNow(exit, place, account);
-  if (position.borrowShares === 0n) return;
-  const token = params.loanToken;
-  const debtAssets = owedAssets(totals, position.borrowShares);
-  const heldAssets = await contracts.classToken(token).balanceOf(account);
-  if (heldAssets > debtAssets) {
-    const text = `repay your whole loan of ${amount(debtAssets, token, "up")} in ${nameOf(place)}`;
-    await attemptPlan(exit, text, marketPlan(exit, place, "repay", "all"));
+  const { amount } = exit;
+  if (!(await hasDebt(exit, place))) return await settleOwnLoan(exit, place);
+  await sweepOwnLoan(exit, place);
+  // A wallet that can repay all gets its held money with that, and needs no sign of life.
+  const first = await readDebt(exit, place);
+  if (first.debtAssets === 0n || first.walletAssets <= first.debtAssets) await settleOwnLoan(exit, place);
+  const { debtAssets, walletAssets } = await readDebt(exit, place);
+  if (debtAssets === 0n) return;
+  const token = place.params.loanToken;
+  if (walletAssets > debtAssets) {
+    const text = `repay your whole loan of ${amount(debtAssets, token, "up")} in ${nameMarket(place)}`;
+    await attemptPlan(exit, text, planMove(exit, place, "repay", "all"));
     return;
   }
   exit.note(
-    `The loan in ${nameOf(place)} is ${amount(debtAssets, token, "up")}, and the account has only ${amount(heldAssets, token)}; add money and try again`,
+    `The loan in ${nameMarket(place)} is ${amount(debtAssets, token, "up")}, and the account has only ${amount(walletAssets, token)}; add money and try again`,
   );
-  if (heldAssets === 0n) return;
+  if (walletAssets === 0n) return;
   await attemptPlan(
     exit,
-    `repay ${amount(heldAssets, token)} in ${nameOf(place)}`,
-    marketPlan(exit, place, "repay", heldAssets),
+    `repay ${amount(walletAssets, token)} in ${nameMarket(place)}`,
+    planMove(exit, place, "repay", walletAssets),
   );
 }
 
-/** Withdraws what the account lent, as far as it is not borrowed. */
-async function withdraw(exit: Exit, place: MarketPlace): Promise<void> {
-  const { account } = exit;
-  const amount = (assets: bigint) => exit.amount(assets, place.params.loanToken);
-  const { totals, position } = await marketNow(exit, place, account);
-  const [lentAssets, freeAssets] = [suppliedAssets(totals, position.supplyShares), liquidAssets(totals)];
-  const isAll = lentAssets <= freeAssets;
-  if (!isAll) exit.note(`${amount(lentAssets - freeAssets)} stay in ${nameOf(place)} until borrowers repay`);
-  if (freeAssets === 0n) return;
-  const text = `withdraw ${amount(isAll ? lentAssets : freeAssets)} that you lent in ${nameOf(place)}`;
-  await attemptPlan(exit, text, marketPlan(exit, place, "withdraw", isAll ? "all" : freeAssets));
-}
-
-function nameOf({ id }: MarketPlace): string {
-  return `market ${id.slice(0, 10)}`;
+function planMove(exit: Exit, place: MarketPlace, verb: Move["verb"], asked: Move["asked"]) {
+  return movesPlan(exit, place, [{ verb, asked }]);
 }

@@ -171,11 +171,13 @@ export async function attemptPlan(exit: Exit, text: string, planned: Plan | Prom
       `${label.en}: ${before === undefined ? "" : `${effectText(before)} → `}${effectText(after)}`,
   );
   const calls = callsOf(plan);
+  const mains = calls.filter((call) => !isApproval(call));
   for (const call of calls) {
     const allowed = () => exit.amount(BigInt(`0x${call.data.slice(-64)}`), call.to, "up");
+    const shown = call === mains[0] ? [...effects, ...(plan.warnings ?? []).map(({ en }) => en)] : [];
     const isSent = isApproval(call)
       ? await attempt(exit, `let ${calls.at(-1)!.to} take ${allowed()}, in order to ${text}`, call)
-      : await attempt(exit, text, call, [...effects, ...(plan.warnings ?? []).map(({ en }) => en)]);
+      : await attempt(exit, mains.length === 1 ? text : `${text} (${call.label.en})`, call, shown);
     if (!isSent) return false;
   }
   return true;

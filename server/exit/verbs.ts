@@ -25,7 +25,7 @@ export interface Serving {
 export const VERBS: readonly Verb[] = [
   {
     name: "claim",
-    about: "run the payment dates that are due, and take what they paid you",
+    about: "run the payment dates and the work in lending markets that are due, and take what they paid you",
     choices: ["facility", "market"],
     run: claim,
   },

@@ -1,14 +1,7 @@
-import { accrued, utilizationWad, type MarketPosition, type MarketTotals } from "../../model/market.ts";
-import { sum } from "../../protocol/bigints.ts";
+import { accrued, type MarketPosition, type MarketState, type MarketTotals } from "../../model/market.ts";
+import { minus, sum } from "../../protocol/bigints.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
 import type { PublicDeployment } from "../../protocol/deployment.ts";
-import { RAY, WAD, YEAR_SEC } from "../../protocol/units.ts";
-
-/**
- * The constants of the adaptive rate of deployments before 0.4.0: its target utilization, its speed in a year, and the
- * limits of its yearly rate.
- */
-const ADAPTIVE = { target: 0.9, speed: 50, least: 0.001, most: 2 };
 
 type StoredMarket = MarketTotals & { readonly lastUpdateAt: bigint; readonly feeWad: bigint };
 
@@ -17,31 +10,49 @@ export interface MarketPlace {
   readonly params: { loanToken: string; collateralToken: string; oracle: string; irm: string; lltv: bigint };
 }
 
-/** A market's totals with interest up to now, an account's position in it, and the price if there is one. */
-export async function marketNow(
-  { contracts }: { readonly contracts: Contracts },
-  { id, params }: MarketPlace,
-  account: string,
-) {
+export type MarketNow = Awaited<ReturnType<typeof marketNow>>;
+
+/** A market's totals with interest up to now, its state, and an account's position in it. */
+export async function marketNow({ contracts }: { readonly contracts: Contracts }, place: MarketPlace, account: string) {
   const { markets } = contracts;
-  const [stored, held, block] = await Promise.all([
-    markets.market(id),
-    markets.position(id, account),
-    markets.runner!.provider!.getBlock("latest"),
-  ]);
-  const { supplyShares, borrowShares, collateralShares } = held;
+  const { id, params } = place;
+  const isOlder = contracts.released !== undefined;
+  const [stored, { supplyShares, borrowShares, collateralShares }, block, isBorrowingPaused, added] = await Promise.all(
+    [
+      markets.market(id),
+      markets.position(id, account),
+      markets.runner!.provider!.getBlock("latest"),
+      answerOr(markets.isBorrowingPaused(id), false),
+      isOlder ? NOT_IN_OLDER : readHoldAndWindUp(contracts, place, account),
+    ],
+  );
   const { totalSupplyAssets, totalSupplyShares, totalBorrowAssets, totalBorrowShares, lastUpdateAt, feeWad } = stored;
+  const { isWindingUp, aliveAt, ...own } = added;
   const stand = { totalSupplyAssets, totalSupplyShares, totalBorrowAssets, totalBorrowShares };
   const market = { ...stand, lastUpdateAt, feeWad };
   const rateWad = await rateOf(contracts, params, market);
-  const elapsedSec = BigInt(block!.timestamp) - lastUpdateAt;
-  const totals = accrued(stand, rateWad, elapsedSec > 0n ? elapsedSec : 0n, feeWad / 10n ** 14n);
+  const nowAt = BigInt(block!.timestamp);
+  // No view tells whether others have collected, which ends the fee. A deposit's cash is then shown a little too low.
+  const totals = accrued(stand, rateWad, minus(nowAt, lastUpdateAt), feeWad / 10n ** 14n, own.collectedAssets > 0n);
   const price = await contracts
     .classPrice(params.oracle)
     .price()
     .catch(() => null); // not usable: shown as none, and refused if it is needed
-  const position: MarketPosition = { supplyShares, borrowShares, collateralShares };
-  return { totals, position, price: { price, lltvWad: params.lltv }, stored: market, rateWad, elapsedSec };
+  const position: MarketPosition = { supplyShares, borrowShares, collateralShares, ...own };
+  const state: MarketState = { price, lltvWad: params.lltv, nowAt, aliveAt, isBorrowingPaused, isWindingUp, isOlder };
+  return { totals, position, state, stored: market, rateWad, isCreated: lastUpdateAt !== 0n };
+}
+
+const NOT_IN_OLDER = { heldAssets: 0n, borrowedAt: 0n, collectedAssets: 0n, isWindingUp: false, aliveAt: 0n };
+
+async function readHoldAndWindUp({ markets, classPrice }: Contracts, { id, params }: MarketPlace, account: string) {
+  const [{ assets: heldAssets, borrowedAt }, collectedAssets, isWindingUp, aliveAt] = await Promise.all([
+    markets.heldLoan(id, account),
+    markets.collectedAssets(id, account),
+    markets.isWindingUp(params),
+    classPrice(params.oracle).aliveAt(),
+  ]);
+  return { heldAssets, borrowedAt, collectedAssets, isWindingUp, aliveAt };
 }
 
 /** An account's shares of a token, with those that it has pledged in the platform's markets. */
@@ -57,29 +68,13 @@ export async function ownSharesOf(
 }
 
 /** The borrow rate per second right after an action that leaves these totals. */
-export async function rateAfterWad(
+export function rateAfterWad(
   { contracts }: { readonly contracts: Contracts },
-  { id, params }: MarketPlace,
-  { stored, elapsedSec }: { stored: StoredMarket; elapsedSec: bigint },
+  { params }: MarketPlace,
+  { stored }: { stored: StoredMarket },
   totals: MarketTotals,
 ): Promise<bigint> {
-  const olderModel = contracts.released?.rateModel(params.irm);
-  const [rateWad, startRay] = await Promise.all([
-    rateOf(contracts, params, { ...stored, ...totals, lastUpdateAt: stored.lastUpdateAt + elapsedSec }),
-    olderModel === undefined ? 0n : answerOr(olderModel.rateAtTargetPerSecondRay(id), 0n),
-  ]);
-  // The action first accrues interest, which moves an adaptive rate. The contract has no view of that.
-  return startRay === 0n ? rateWad : (rateWad * movedRateRay(startRay, stored, elapsedSec)) / startRay;
-}
-
-/** The adaptive rate at target after a time with these totals. It is precise enough for a preview. */
-function movedRateRay(startRay: bigint, totals: MarketTotals, elapsedSec: bigint): bigint {
-  const { target, speed, least, most } = ADAPTIVE;
-  const off = totals.totalSupplyAssets === 0n ? 0 : Number(utilizationWad(totals)) / Number(WAD) - target;
-  const error = off / (off > 0 ? 1 - target : target);
-  const movedRay = Number(startRay) * Math.exp((speed * error * Number(elapsedSec)) / Number(YEAR_SEC));
-  const yearlyRay = Number(RAY / YEAR_SEC);
-  return BigInt(Math.round(Math.min(Math.max(movedRay, least * yearlyRay), most * yearlyRay)));
+  return rateOf(contracts, params, { ...stored, ...totals });
 }
 
 async function rateOf(contracts: Contracts, params: MarketPlace["params"], market: StoredMarket): Promise<bigint> {

@@ -12,15 +12,42 @@ export interface Told {
   readonly units: bigint;
   readonly unit: Unit;
   readonly isAll: boolean;
+  /** Shares that are taken back repay their part of the debt. */
+  readonly isWithDebt?: boolean;
 }
 
 type Sentences = Pick<StepNotes, "about" | "leaves"> & { readonly label: Text; readonly done: Text };
 
+const HELD = {
+  en: "The money is held until the GPUs are shown to work, and is then paid out to your wallet.",
+  ja: "借入金はGPUの稼働が確認されるまで留保され、その後ウォレットに支払われます。",
+};
+
 export const TAKE_BACK = { en: "Take your shares back", ja: "担保の引出" };
 
-/** Whether an earlier attempt of the dialog has sent this move. Only a pledge or a repayment has one after it. */
+/** Its label must not begin as that of a repayment does, or `isMined` would take it for one. */
+export const SWEEP = {
+  label: { en: "Use the shares' payments for the loan", ja: "分配金を返済に充てる" },
+  about: {
+    en: "They wait in the market, so your wallet pays less.",
+    ja: "市場にある分配金を使うため、支払額が減ります。",
+  },
+};
+
+export const PAY_OUT = {
+  label: { en: "Get the held money", ja: "留保中の借入金を受け取る" },
+  about: { en: "Without debt, it is yours at once.", ja: "債務がなくなると、すぐに受け取れます。" },
+};
+
+const LABEL_STARTS: Partial<Record<MarketVerb, string>> = {
+  supplyCollateral: "Pledge ",
+  repay: "Repay ",
+  withdrawCollateral: "Take ",
+};
+
+/** Whether an earlier attempt of the dialog has sent this move. No step follows a loan. */
 export function isMined(verb: MarketVerb, mined: ReadonlySet<string>): boolean {
-  const start = verb === "supplyCollateral" ? "Pledge " : verb === "repay" ? "Repay " : undefined;
+  const start = LABEL_STARTS[verb];
   return start !== undefined && [...mined].some((label) => label.startsWith(start));
 }
 
@@ -49,8 +76,8 @@ export function sentencesOf(told: Told): Sentences {
     case "borrow":
       return {
         label: { en: `Borrow ${money}`, ja: `${money}を借り入れる` },
-        about: { en: "The money arrives, and interest starts.", ja: "入金と同時に利息が発生します。" },
-        done: { en: `You borrowed ${money}.`, ja: `${money}を借り入れました。` },
+        about: { en: "Interest starts, and the money is held.", ja: "利息が発生し、借入金は留保されます。" },
+        done: { en: `You borrowed ${money}. ${HELD.en}`, ja: `${money}を借り入れました。${HELD.ja}` },
       };
     case "repay":
       return {
@@ -63,6 +90,21 @@ export function sentencesOf(told: Told): Sentences {
         done: { en: `You repaid ${loan.en}.`, ja: `${loan.ja}を返済しました。` },
       };
     case "withdrawCollateral":
+      if (told.isWithDebt === true)
+        return {
+          label: {
+            en: `Take ${shares.en} back, and repay their part of the debt`,
+            ja: `債務の相当分を返済し、担保の${shares.ja}を引き出す`,
+          },
+          about: {
+            en: "The money leaves your wallet, and the shares return to it.",
+            ja: "ウォレットから支払われ、持分が戻ります。",
+          },
+          done: {
+            en: `You took ${shares.en} back, and repaid their part of the debt.`,
+            ja: `債務の相当分を返済し、担保の${shares.ja}を引き出しました。`,
+          },
+        };
       return {
         label: { en: `Take ${shares.en} back`, ja: `担保の${shares.ja}を引き出す` },
         about: { en: "They return to your wallet.", ja: "ウォレットに戻ります。" },
@@ -73,8 +115,8 @@ export function sentencesOf(told: Told): Sentences {
         label: { en: `Lend ${money}`, ja: `${money}を貸し出す` },
         about: { en: "The money moves from your wallet to the market.", ja: "ウォレットから市場に移ります。" },
         done: {
-          en: `You lent ${money}, and can withdraw it while the market has cash.`,
-          ja: `${money}を貸し出しました。市場に現金がある間は引き出せます。`,
+          en: `You lent ${money}. What is borrowed comes back as the loans are repaid.`,
+          ja: `${money}を貸し出しました。借り入れられた分は、返済に応じて戻ります。`,
         },
       };
     case "withdraw":
@@ -99,6 +141,9 @@ export function framingOf([first, second]: readonly Told[]): Pick<Plan, "heading
   const [money, shares] = [moneyText(second), sharesText(first!)];
   return {
     heading: last.label,
-    done: { en: `You borrowed ${money} against ${shares.en}.`, ja: `${shares.ja}を担保に${money}を借り入れました。` },
+    done: {
+      en: `You borrowed ${money} against ${shares.en}. ${HELD.en}`,
+      ja: `${shares.ja}を担保に${money}を借り入れました。${HELD.ja}`,
+    },
   };
 }

@@ -4,7 +4,7 @@ import type { Portfolio } from "../../schemas/money.ts";
 import type { ActionContext, Plan } from "../action.ts";
 import { amount, type Text } from "../figures.ts";
 import type { MarketPlace } from "../lending/marketNow.ts";
-import { claimIncome, repayFromIncome } from "../lending/markets.ts";
+import { claimIncome, repayFromIncome } from "../lending/income.ts";
 import { claim } from "./shares.ts";
 import { tryPlan } from "../trial.ts";
 import { holdingOf, walletEffect } from "../stablecoin/wallet.ts";
@@ -24,7 +24,8 @@ const WORDS = {
   }),
 };
 
-const NOTHING_READY = ["Invest_NothingToClaim", "Invest_NoIncome"];
+/** The income of shares that secure a debt is not ready either: it repays that debt. */
+const NOTHING_READY = ["Invest_NothingToClaim", "Invest_NoIncome", "Market_InDebt"];
 const NOTHING_TO_REPAY = ["Invest_NoIncome", "Market_NotOneAmount"];
 
 /** The parts of a portfolio to claim from. */
@@ -61,7 +62,7 @@ function sourcesOf(context: ActionContext, { positions = [], loans = [] }: Claim
 
 /**
  * Claims all that is ready. The amounts come from the chain, so an interrupted plan goes on with what is left. A source
- * that refuses, such as the collateral of an unhealthy loan, does not hold up the others.
+ * that refuses, such as the collateral of a frozen account, does not hold up the others.
  */
 export async function claimAllPlan(context: ActionContext, claimable: Claimable): Promise<Plan> {
   const ready: (Source & Plan & { gotAssets: bigint })[] = [];
@@ -93,7 +94,7 @@ export async function claimAllPlan(context: ActionContext, claimable: Claimable)
   };
 }
 
-/** The loans that a claim would weaken, because their collateral's payments could repay them instead. */
+/** The loans whose collateral has payments that can repay them. */
 export function repayableLoans(loans: Portfolio["loans"]): Portfolio["loans"] {
   return loans.filter(({ borrowAssets, incomeAssets }) => borrowAssets !== "0" && incomeAssets !== "0");
 }

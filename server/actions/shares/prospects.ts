@@ -1,7 +1,6 @@
 import type { PortalApi } from "../action.ts";
-import { readLendersLoss } from "../lending/lendersLoss.ts";
+import { readOutlook } from "../lending/lendersLoss.ts";
 import { findLoss, findLossOn, maturityOf, returnsOf, type Loss } from "../../model/buying.ts";
-import { lostBpsOf } from "../../model/lendersLoss.ts";
 import type { Prospect } from "../../model/netValue.ts";
 import { WAD } from "../../protocol/units.ts";
 import type { Facility } from "../../schemas/api.ts";
@@ -62,8 +61,8 @@ export async function readTranche(api: PortalApi, address: string, classIndex: n
 
 export async function readDeposit(api: PortalApi, marketId: string): Promise<HoldingProspect> {
   const market = await api.request<Market>("GET", `v1/markets/${marketId}`);
-  const loss = await readLendersLoss(api, market);
-  const lossBps = loss && lostBpsOf(loss.lostAssets, BigInt(market.totalSupplyAssets));
+  const { outlook } = await readOutlook(market.isInDeployment ? api : undefined, marketId);
+  const lossBps = outlook && outlook.losses.Default.lostBps;
   return {
     yieldBps: market.isInDeployment ? market.supplyRateBps : null,
     lossBps,

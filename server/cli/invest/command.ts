@@ -18,7 +18,8 @@ export function investCommand(): Command {
   addOrders(command);
   addActions(command, INVEST);
   addAction(command, INVEST, mint);
-  // The portal only adds an estimate to this preview, so a wrong RACKBOND_API must not stop the verb.
-  command.commands.find((verb) => verb.name() === "supply")!.hook("preAction", usingDefaultApiIf(hasUsableApi));
+  // The portal only adds an estimate to these previews, so a wrong RACKBOND_API must not stop the verbs.
+  for (const verb of command.commands.filter((one) => ["supply", "borrow"].includes(one.name())))
+    verb.hook("preAction", usingDefaultApiIf(hasUsableApi));
   return command;
 }

@@ -1,8 +1,11 @@
+import { figureText } from "../../actions/figures.ts";
+import { describeRepayment } from "../../actions/lending/lendersLoss.ts";
 import { netInvestedOf, netValueOf } from "../../model/netValue.ts";
 import { NET_VALUE_WORDS, UNKNOWN, UNKNOWN_COST_NOTE } from "../../wording/portfolioFigures.ts";
+import type { AccountPosition } from "../../schemas/markets.ts";
 import type { Portfolio, Wealth } from "../../schemas/money.ts";
 import type { Unit } from "../../wording/refusals/telling.ts";
-import { health, moment, money, number, rate, section } from "./statement.ts";
+import { moment, money, number, rate, section } from "./statement.ts";
 
 const unitIn = (of: { assetSymbol: string; assetDecimalCount: number }): Unit => ({
   symbol: of.assetSymbol,
@@ -36,8 +39,53 @@ function netValueLines(wealth: readonly Wealth[]): string[] {
   return lines.length === 0 ? [] : [...lines, `  ${NET_VALUE_WORDS.en.notCounted}`];
 }
 
+function describeMonth(course: { readonly repaidAt: string | null } | null | undefined): string {
+  const repaidAt = course?.repaidAt ?? null;
+  return figureText(describeRepayment(course ? { repaidAt: repaidAt === null ? null : BigInt(repaidAt) } : null));
+}
+
+/** The tables of an account's loans and deposits. `inMarkets` has what is expected of them. */
+function marketLines(
+  loans: Portfolio["loans"],
+  inMarkets: readonly AccountPosition[],
+  unitOf: (token: string) => Unit,
+) {
+  const rows = loans.map((one) => ({
+    ...one,
+    expected: inMarkets.find(({ marketId }) => marketId === one.marketId),
+    show: (assets: string | null | undefined) =>
+      typeof assets === "string" ? money(assets, unitOf(one.asset)) : UNKNOWN.en,
+  }));
+  return [
+    ...section(
+      "Loans against shares",
+      ["market", "debt", "held money", "income", "loan's rate", "repaid by"],
+      rows
+        .filter((one) => [one.borrowAssets, one.heldAssets, one.incomeAssets].some((assets) => assets !== "0"))
+        .map((one) => [
+          one.symbol,
+          ...[one.borrowAssets, one.heldAssets, one.incomeAssets].map(one.show),
+          rate(one.borrowAssets === "0" ? null : one.borrowRateBps),
+          one.borrowAssets === "0" ? "-" : describeMonth(one.expected?.course),
+        ]),
+    ),
+    ...section(
+      "Deposits",
+      ["market", "worth", "to take now", "still expected", "back by", "collected"],
+      rows
+        .filter((one) => one.supplyAssets !== "0" || one.collectedAssets !== "0")
+        .map((one) => [
+          one.isWindingUp ? `${one.symbol}, in its wind-up` : one.symbol,
+          ...[one.supplyAssets, one.cashAssets, one.expected?.outlook?.expectedAssets].map(one.show),
+          describeMonth(one.expected?.outlook),
+          one.show(one.collectedAssets),
+        ]),
+    ),
+  ];
+}
+
 /** A portfolio as a statement: first the sums, then a row for each class, older vault and loan. */
-export function portfolioLines(portfolio: Portfolio, usual: Unit): string[] {
+export function portfolioLines(portfolio: Portfolio, inMarkets: readonly AccountPosition[], usual: Unit): string[] {
   const { account, asOfAt, positions, vault, otherVaults = [], loans, facilityLoans = [], wealth } = portfolio;
   const vaults = vault === null ? otherVaults : [vault, ...otherVaults];
   const unitOf = (token: string) => wealth.filter(({ asset }) => asset === token).map(unitIn)[0] ?? usual;
@@ -60,10 +108,17 @@ export function portfolioLines(portfolio: Portfolio, usual: Unit): string[] {
     `Portfolio of ${account} on ${moment(asOfAt)}${isEmpty ? ": it has nothing yet" : ""}`,
     ...section(
       "In all",
-      ["net, without cash", "tranches", ...(vaults.length > 0 ? ["vault"] : []), "lent", "to claim", "debt"],
+      ["net, without cash", "tranches", ...(vaults.length > 0 ? ["vault"] : []), "lent", "held", "to claim", "debt"],
       wealth.map((one) => {
         const inVaults = vaults.length > 0 ? [one.vaultAssets] : [];
-        const parts = [one.classAssets, ...inVaults, one.lentAssets, one.claimableAssets, one.debtAssets];
+        const parts = [
+          one.classAssets,
+          ...inVaults,
+          one.lentAssets,
+          one.heldAssets,
+          one.claimableAssets,
+          one.debtAssets,
+        ];
         return [netInvestedOf(one, one.assetDecimalCount), ...parts].map((assets) => money(assets, unitIn(one)));
       }),
     ),
@@ -97,16 +152,7 @@ export function portfolioLines(portfolio: Portfolio, usual: Unit): string[] {
         money(one.claimableAssets, unitOf(one.asset)),
       ]),
     ),
-    ...section(
-      "Lending markets",
-      ["market", "lent", "debt", "income to claim", "health", "loan's rate"],
-      loans.map((one) => [
-        one.symbol,
-        ...[one.supplyAssets, one.borrowAssets, one.incomeAssets].map((assets) => money(assets, unitOf(one.asset))),
-        health(one.healthWad),
-        rate(one.borrowAssets === "0" ? null : one.borrowRateBps),
-      ]),
-    ),
+    ...marketLines(loans, inMarkets, unitOf),
     ...section(
       "Loans on your hardware",
       ["facility", "debt", "coupon, before other costs"],

@@ -3,14 +3,16 @@ import type { Command } from "commander";
 import { addressIn } from "../../actions/fields.ts";
 import { marketNow, type MarketPlace } from "../../actions/lending/marketNow.ts";
 import { marketsIn } from "../../actions/lending/markets.ts";
+import { LOAN_WORDS } from "../../actions/lending/loanPreview.ts";
 import { unitOf } from "../../actions/stablecoin/wallet.ts";
 import { listVaults, readVaultStake, type HeldVault } from "../../exit/vaultStake.ts";
-import { healthOf, suppliedAssets } from "../../model/market.ts";
+import { findDepositClaim } from "../../model/depositWorth.ts";
+import { findDepositCash, HOLD_SEC, measureLoan } from "../../model/market.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { assetFacts } from "../../wording/refusals/telling.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { runWithKey, type ChainContext, type VerbResult } from "../verb.ts";
-import { health, moment, money, number, section } from "./statement.ts";
+import { moment, money, number, section } from "./statement.ts";
 import { decimalsOf, INVEST } from "./style.ts";
 
 type InToken = ReturnType<typeof assetFacts>;
@@ -34,6 +36,7 @@ async function positions(context: ChainContext, account: string): Promise<VerbRe
     Promise.all(listVaults(context).map((held) => vaultOf(context, held, account))),
   ]);
   const [vault, ...otherVaults] = vaults;
+  const loans = markets.filter((one) => one.collateralShares + one.owedAssets + one.heldAssets + one.incomeAssets > 0n);
   const cash = (assets: bigint, one: InToken) =>
     money(assets, { symbol: one.assetSymbol, decimalCount: one.assetDecimalCount });
   const vaultRow = (one: (typeof vaults)[number]) => [
@@ -71,20 +74,39 @@ async function positions(context: ChainContext, account: string): Promise<VerbRe
         vaults.filter((one) => one.vaultShares + one.readyAssets + one.queuedVaultShares > 0n).map(vaultRow),
       ),
       ...section(
-        "Lending markets",
-        ["market", "lent", "pledged shares", "debt", "debt limit", "health", "to claim"],
-        markets.map((one) => [
+        "Loans against shares",
+        ["market", "pledged shares", "debt", "debt limit", "held money", "income"],
+        loans.map((one) => [
           one.symbol,
-          cash(one.lentAssets, one),
           number(one.collateralShares, one.assetDecimalCount),
           cash(one.owedAssets, one),
           one.maxDebtAssets === null ? "no price" : cash(one.maxDebtAssets, one),
-          health(one.healthWad),
+          cash(one.heldAssets, one),
           cash(one.incomeAssets, one),
         ]),
       ),
+      ...loans.flatMap((one) => (one.owedAssets === 0n ? [] : describeDebt(one, contracts.released !== undefined))),
+      ...section(
+        "Deposits",
+        ["market", "to take now", "only if borrowers repay", "collected"],
+        markets
+          .filter(({ supplyShares }) => supplyShares > 0n)
+          .map((one) => [
+            one.isWindingUp ? `${one.symbol}, in its wind-up` : one.symbol,
+            cash(one.freeAssets, one),
+            one.lentAssets === null ? "see invest portfolio" : cash(one.lentAssets - one.freeAssets, one),
+            cash(one.collectedAssets, one),
+          ]),
+      ),
     ],
   };
+}
+
+function describeDebt({ symbol, takeBackAt }: { symbol: string; takeBackAt: bigint | null }, isOlder: boolean) {
+  if (isOlder) return [`  ${LOAN_WORDS.older.en}`];
+  return takeBackAt === null
+    ? []
+    : [`  Held money of ${symbol} that is not paid out by ${moment(takeBackAt)} repays the debt.`];
 }
 
 /** What an account has in a vault of an older deployment. */
@@ -131,23 +153,29 @@ async function incomeIn({ contracts }: ChainContext, { params }: MarketPlace, ac
 async function loansOf(context: ChainContext, account: string) {
   const loans = [];
   for (const market of marketsIn(context.deployment)) {
-    const { totals, position, price } = await marketNow(context, market, account);
-    const { supplyShares, borrowShares, collateralShares } = position;
+    const { totals, position, state, isCreated } = await marketNow(context, market, account);
+    if (!isCreated) continue;
+    const { supplyShares, borrowShares, collateralShares, heldAssets, borrowedAt, collectedAssets } = position;
     // The income of collateral stays in the market when the collateral is taken back.
     const incomeAssets = await incomeIn(context, market, account);
-    if (supplyShares + borrowShares + collateralShares + incomeAssets === 0n) continue;
-    const { owedAssets, maxAssets: maxDebtAssets, healthWad } = healthOf(totals, position, price);
+    if (supplyShares + borrowShares + collateralShares + heldAssets + incomeAssets === 0n) continue;
+    const { owedAssets, maxAssets: maxDebtAssets } = measureLoan(totals, position, state);
     const { symbol } = await unitOf(context, market.params.collateralToken);
-    const lentAssets = suppliedAssets(totals, supplyShares);
+    // The books of a market that winds up can keep debt that nobody will pay.
+    const isUnknown = state.isWindingUp && supplyShares > 0n && totals.totalBorrowShares > 0n;
     loans.push({
       market: market.id,
       symbol,
       collateralShares,
       owedAssets,
       maxDebtAssets,
-      healthWad,
+      heldAssets,
+      takeBackAt: heldAssets > 0n && borrowShares > 0n ? borrowedAt + HOLD_SEC : null,
       supplyShares,
-      lentAssets,
+      lentAssets: isUnknown ? null : findDepositClaim(totals, position),
+      freeAssets: findDepositCash(totals, position, state),
+      collectedAssets,
+      isWindingUp: state.isWindingUp,
       incomeAssets,
       ...assetFacts(await unitOf(context, market.params.loanToken)),
     });

@@ -16,6 +16,7 @@ import { callCautions, isCallablePurchase, plantingCautions } from "../../protoc
 import type { Facility } from "../../schemas/api.ts";
 import type { OrderRecord } from "../../schemas/exchange.ts";
 import type { CalendarDate } from "../../schemas/facilities.ts";
+import type { AccountPosition } from "../../schemas/markets.ts";
 import { BASIS_METHODS, type BasisMethod, type Portfolio, type TaxYear } from "../../schemas/money.ts";
 import { TAX_FORMS, taxFilePath, type TaxForm } from "../../schemas/taxForms.ts";
 import type { FacilityValue } from "../../schemas/values.ts";
@@ -219,13 +220,20 @@ async function portfolio(context: KeyContext, options: Options): Promise<VerbRes
     "GET",
     `v1/accounts/${context.account}/portfolio?method=${options.method}`,
   );
+  const inMarkets =
+    shown.loans.length === 0
+      ? []
+      : await api.list<AccountPosition>(`v1/accounts/${context.account}/positions`, "after");
+  const findOwn = (id: string) => inMarkets.find(({ marketId }) => marketId === id);
   const loans = shown.loans.map((loan) => ({
     ...loan,
+    course: findOwn(loan.marketId)?.course ?? null,
+    outlook: findOwn(loan.marketId)?.outlook ?? null,
     assetDecimalCount: shown.wealth.find(({ asset }) => asset === loan.asset)?.assetDecimalCount,
   }));
   return {
     json: { ...shown, loans, decimals: decimalsOf(context.asset) },
-    lines: portfolioLines(shown, context.asset),
+    lines: portfolioLines(shown, inMarkets, context.asset),
   };
 }
 

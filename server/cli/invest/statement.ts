@@ -1,4 +1,4 @@
-import { amount, figureText, percent, ratio, time } from "../../actions/figures.ts";
+import { amount, figureText, percent, time } from "../../actions/figures.ts";
 import type { Unit } from "../../wording/refusals/telling.ts";
 import { indented, tableLines } from "../printer.ts";
 
@@ -13,7 +13,6 @@ export const money = (units: Whole, unit: Unit) => shown(units, (whole) => amoun
 /** An amount without its symbol. */
 export const number = (units: Whole, decimalCount: number) => money(units, { symbol: "", decimalCount });
 export const rate = (bps: Whole) => shown(bps, (whole) => percent(whole));
-export const health = (healthWad: Whole) => shown(healthWad, ratio);
 export const sharePrice = (wad: Whole) => shown(wad, (whole) => amount(whole, { symbol: "", decimalCount: 18 }, 4));
 export const moment = (at: Whole) => shown(at, (whole) => (whole === 0n ? "never" : time(whole)));
 
