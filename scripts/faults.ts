@@ -95,12 +95,20 @@ export const FAULTS: Fault[] = [
     property: "a release never raises the net debt per unit drawn",
   },
   {
-    name: "a step of a loan goes down to the exit price at once",
-    file: "contracts/credit/askedPrice.sol",
-    find: "price > exitPrice + fall ? price - fall : exitPrice",
-    replace: "price > exitPrice + fall ? exitPrice : price",
-    contract: "LoanSteps",
-    property: "it is offered below its start price only as far as its steps allow, however prices moved before",
+    name: "lent money counts as cash",
+    file: "contracts/credit/Market.sol",
+    find: "ledger.totalSupplyAssets - ledger.totalBorrowAssets,",
+    replace: "ledger.totalSupplyAssets,",
+    contract: "WindUp",
+    property: "depositors never collect more together than the cash",
+  },
+  {
+    name: "the debt of released shares is rounded down",
+    file: "contracts/units.sol",
+    find: "Math.mulDiv(x, y, z, Math.Rounding.Ceil)",
+    replace: "Math.mulDiv(x, y, z)",
+    contract: "PartialRelease",
+    property: "a partial release never raises the debt per share",
   },
 ];
 

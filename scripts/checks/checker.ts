@@ -38,10 +38,18 @@ interface CompilerError {
 
 const TARGETS = ["assert", "overflow", "underflow", "divByZero", "outOfBounds"];
 
+/** The checker does not read assembly, so it gets the formulas that OpenZeppelin's `mulDiv` computes. */
+function spellMulDiv(text: string): string {
+  return text
+    .replaceAll("Math.mulDiv(x, y, z)", "(x * y) / z")
+    .replace("Math.mulDiv(x, y, z, Math.Rounding.Ceil)", "(x * y + z - 1) / z");
+}
+
 function read({ root, overlay }: Task, path: string): string {
   for (const base of [...(overlay === undefined ? [] : [overlay]), root, join(root, "node_modules")]) {
     try {
-      return readFileSync(join(base, path), "utf8");
+      const text = readFileSync(join(base, path), "utf8");
+      return path === "contracts/units.sol" ? spellMulDiv(text) : text;
     } catch {
       // Not in this folder: the next one is tried.
     }
