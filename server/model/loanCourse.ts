@@ -65,12 +65,11 @@ export function projectLoan(loan: Loan, setting: LoanSetting, tranche: TranchePa
   const payments = listPayments(loan, setting, tranche);
   if (payments === null) return null;
   const dates: LoanDate[] = [];
-  const growthPerSec = Math.log1p(borrowRateBps / Number(BPS)) / Number(YEAR_SEC);
   let [fromAt, owedAssets] = [nowAt, loan.owedAssets];
   for (const { dueAt, assets: paidAssets } of payments) {
     if (owedAssets === 0n) break;
     if (paidAssets === 0n) continue;
-    const interestAssets = BigInt(Math.ceil(Number(owedAssets) * Math.expm1(growthPerSec * Number(dueAt - fromAt))));
+    const interestAssets = findInterest(owedAssets, borrowRateBps, dueAt - fromAt);
     const repaidAssets = min(paidAssets, owedAssets + interestAssets);
     owedAssets += interestAssets - repaidAssets;
     fromAt = dueAt;
@@ -82,6 +81,12 @@ export function projectLoan(loan: Loan, setting: LoanSetting, tranche: TranchePa
     interestAssets: sum(dates.map(({ interestAssets }) => interestAssets)),
     leftAssets: owedAssets,
   };
+}
+
+/** The interest on an amount for a time, at a yearly and compounded rate. It is rounded up. */
+export function findInterest(assets: bigint, borrowRateBps: number, elapsedSec: bigint): bigint {
+  const growthPerSec = Math.log1p(borrowRateBps / Number(BPS)) / Number(YEAR_SEC);
+  return BigInt(Math.ceil(Number(assets) * Math.expm1(growthPerSec * Number(elapsedSec))));
 }
 
 /** All that can repay a loan. Held money does so only if it can no longer be paid out. */
