@@ -3,9 +3,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { getAddress } from "ethers";
-import { bonusWad, fullBonusWad, isFlagged } from "../../../server/model/liquidation.ts";
 import { readModel, type Sources } from "../../../server/readmodel/readmodel.ts";
-import { insertBlocks, insertEvents } from "../../../server/chain/events.ts";
+import { forgetAbove, insertBlocks, insertEvents } from "../../../server/chain/events.ts";
 import type { EventName } from "../../../server/chain/eventFields.ts";
 import type { ContractName } from "../../../server/protocol/contracts.ts";
 import type { Json } from "../../../server/protocol/eventJson.ts";
@@ -57,7 +56,7 @@ describe("capital out of events", () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  describe("a liquidation", () => {
+  describe("a liquidation in an older market", () => {
     const id = word(77);
     const market = <Event extends EventName<"markets">>(name: Event, args: ToldArgs<"markets", Event>) =>
       tell("markets", name, { id, ...(args as object) } as unknown as ToldArgs<"markets", Event>);
@@ -79,12 +78,11 @@ describe("capital out of events", () => {
       await market("SetFee", { feeBps: "1000" });
       await market("AccrueInterest", { ratePerSecondWad: "1", interestAssets: "20", feeShares: "5" });
       await market("Flag", { caller: liquidator, borrower, flaggedAt: String(block * 3600n) });
-      const flaggedAt = (await marketBookOf(store.db, id))!.positions.get(borrower)!.flaggedAt;
-      expect(flaggedAt > 0n).to.equal(true);
+      expect((await marketBookOf(store.db, id, true))!.positions.get(borrower)).to.include({ heldAssets: 0n });
       const liquidation = { repaidAssets: "300", repaidShares: "300000000", seizedCollateralShares: "500" };
       const written = { badDebtAssets: "120", badDebtShares: "100000000" };
       await market("Liquidate", { caller: liquidator, borrower, ...liquidation, ...written });
-      const book = (await marketBookOf(store.db, id))!;
+      const book = (await marketBookOf(store.db, id, true))!;
       expect(book.totals).to.deep.equal({
         totalSupplyAssets: 900n,
         totalSupplyShares: 1_000_000_005n,
@@ -105,21 +103,83 @@ describe("capital out of events", () => {
       expect(await capital.marketHistory(id, { limit: 5, before: BigInt(shown!.eventId) })).to.have.length(1);
       expect(await capital.liquidations(word(1), { limit: 5 })).to.equal(undefined);
     });
+  });
 
-    it("brings a bonus that rises in six hours from the flag, which is void after a day", () => {
-      const lltvWad = (77n * WAD) / 100n;
-      const full = fullBonusWad(lltvWad);
-      expect(Math.abs(Number(full) / 1e18 - (1 / (1 - 0.3 * 0.23) - 1))).to.be.below(1e-15);
-      expect(fullBonusWad(WAD / 100n)).to.equal((15n * WAD) / 100n);
-      const at = (hours: bigint) => bonusWad(lltvWad, 1000n, 1000n + hours * 3600n);
-      expect([at(0n), at(3n), at(6n), at(23n)]).to.deep.equal([full / 5n, (full * 3n) / 5n, full, full]);
-      expect(at(24n), "void").to.equal(full / 5n);
-      expect([isFlagged(0n, 5n), isFlagged(1000n, 1000n + 86_399n), isFlagged(1000n, 1000n + 86_400n)]).to.deep.equal([
-        false,
-        true,
-        false,
-      ]);
+  describe("a market of today", () => {
+    const id = word(78);
+    const [successor, shareToken] = [account(10), account(11)];
+    const market = <Event extends EventName<"markets">>(name: Event, args: ToldArgs<"markets", Event>) =>
+      tell("markets", name, { id, ...(args as object) } as unknown as ToldArgs<"markets", Event>);
+    const read = async (lastBlock?: bigint) => (await marketBookOf(store.db, id, false, lastBlock))!;
+    const amounts = (onBehalf: string, assets: bigint) => ({
+      caller: onBehalf,
+      onBehalf,
+      receiver: onBehalf,
+      assets: String(assets),
+      shares: String(assets * 10n ** 6n),
     });
+    const posting = (onBehalf: string) => ({ caller: onBehalf, onBehalf, receiver: onBehalf, collateralShares: "500" });
+    const suppliedNow = async () => (await read()).totals.totalSupplyAssets;
+
+    before(async () => {
+      const params = {
+        loanToken: asset,
+        collateralToken: shareToken,
+        oracle: token,
+        irm: token,
+        lltv: String(WAD / 2n),
+      };
+      await market("CreateMarket", { params });
+      await market("Supply", amounts(lender, 1000n));
+    });
+
+    it("gives a lost wallet's held money and income to its successor, and holds nothing for the moved debt", async () => {
+      await market("SupplyCollateral", posting(borrower));
+      await market("Borrow", amounts(borrower, 100n));
+      await market("PayOut", { borrower, assets: "100" });
+      await market("Borrow", amounts(borrower, 40n));
+      const booked = { assets: "50", perShareRay: String(10n ** 26n), unclaimedAssets: "50" };
+      await tell("markets", "BookIncome", { collateralToken: shareToken, ...booked });
+      await tell("markets", "BookIncome", { collateralToken: token, ...booked, perShareRay: String(10n ** 27n) });
+      await market("WithdrawCollateral", posting(borrower));
+      await market("SupplyCollateral", posting(successor));
+      await market("Repay", amounts(borrower, 140n));
+      await market("Borrow", amounts(successor, 140n));
+      await market("Recover", { caller: successor, lost: borrower, successor });
+      const { positions } = await read();
+      expect(positions.get(borrower)).to.include({ heldAssets: 0n, creditedAssets: 0n, borrowShares: 0n });
+      expect(positions.get(successor)).to.include({ heldAssets: 40n, creditedAssets: 50n, borrowedAt: block * 3600n });
+    });
+
+    it("leaves books that it has given out as they are, and still reads a past block", async () => {
+      const [before, beforeBlock] = [await read(), block];
+      await market("TakeBack", { borrower: successor, assets: "40" });
+      const held = [await read(), before, await read(beforeBlock)].map(
+        (book) => book.positions.get(successor)!.heldAssets,
+      );
+      expect(held).to.deep.equal([0n, 40n, 40n]);
+    });
+
+    it("forgets an event that a reorganisation has replaced", async () => {
+      await market("Supply", amounts(lender, 7n));
+      expect(await suppliedNow()).to.equal(1007n);
+      await forgetAbove(store.db, block - 1n);
+      await insertBlocks(store.db, [{ number: block, hash: word(9999), time: block * 3600n }]);
+      await addSupply(0, 9n);
+      expect(await suppliedNow()).to.equal(1009n);
+    });
+
+    it("takes in an event that a node had left out", async () => {
+      await addSupply(1, 20n);
+      expect(await suppliedNow()).to.equal(1029n);
+    });
+
+    function addSupply(logIndex: number, assets: bigint) {
+      const place = { block, logIndex, txHash: word(1), address: account(99) };
+      return insertEvents(store.db, [
+        { ...place, contract: "markets", name: "Supply", args: { id, ...amounts(lender, assets) } },
+      ]);
+    }
   });
 
   describe("a fraud", () => {
