@@ -57,6 +57,8 @@ export interface Form {
   readonly isHourly: boolean;
   /** Subscribes to the residual class. */
   readonly equity: Wallet;
+  /** The limit of its market. */
+  readonly lltvWad: bigint;
   readonly create: (
     admin: Contracts,
     settings: ReturnType<typeof facilitySettings>,
@@ -71,6 +73,7 @@ export function chooseForm({ cast, isPurchase = false, isListed = false }: SeedO
   return {
     isHourly: !isPurchase,
     equity,
+    lltvWad: LLTV_WAD,
     create: ({ facilities }, ...terms) => facilities.createWithOwnership(...terms, PLAIN_DEBT, isPurchase, borrower),
   };
 }
@@ -159,7 +162,7 @@ export async function seed(options: SeedOptions, form = chooseForm(options)): Pr
   for (const classIndex of classTokens.keys())
     prices.push(await openPrice(deployer, addresses, facility, classIndex, options.priceCode));
   const [token, oracle] = [classTokens[0] as string, prices[0] as string];
-  const market = await openMarket(options, facility, { token, oracle }, as(cast.admin));
+  const market = await openMarket(options, facility, { token, oracle, lltvWad: form.lltvWad }, as(cast.admin));
   const facilities = [{ address: facility, classTokens, prices, markets: [market] }];
   return { facilities, indexFeeds: await openFeeds(deployer, addresses, fleet), identities, costAssets, seniorAssets };
 }
@@ -407,7 +410,7 @@ export async function openLease(
 async function openMarket(
   options: SeedOptions,
   facility: string,
-  collateral: { token: string; oracle: string },
+  collateral: { token: string; oracle: string; lltvWad: bigint },
   admin: Contracts,
 ): Promise<Deployment["facilities"][number]["markets"][number]> {
   const { cast, addresses, provider } = options;
@@ -416,7 +419,7 @@ async function openMarket(
     collateralToken: collateral.token,
     oracle: collateral.oracle,
     irm: addresses.rateModel,
-    lltv: LLTV_WAD,
+    lltv: collateral.lltvWad,
   };
   await send(admin.markets.createMarket(params));
   const [created] = await admin.markets.queryFilter(admin.markets.filters.CreateMarket());
