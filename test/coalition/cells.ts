@@ -70,18 +70,23 @@ export function cellsOf(stage: CoalitionStage, sheet: Sheet) {
     const total = sheet.add(markets, "market", [id]);
     const keys = [keyOf(placeOf(markets), id)];
     const held = (who: Person) => sheet.add(markets, "position", [id, addressOf(who)], keys);
-    const borrowers: readonly Person[] = i === 0 ? [...GROUP, "debtor", "buyer"] : [...GROUP, "buyer"];
+    const borrowers: readonly Person[] = i === 0 ? [...GROUP, "debtor"] : GROUP;
     return {
       place,
       supplied: total(0),
       supply: total(1),
       borrowed: total(2),
       debts: total(3),
-      lenders: LENDERS.map((who) => ({ who, supply: held(who)(0) })),
+      lenders: LENDERS.map((who) => ({
+        who,
+        supply: held(who)(0),
+        collected: cell(markets, "collectedAssets", [id, addressOf(who)], keys),
+      })),
       loans: borrowers.map((who) => ({
         who,
         debt: held(who)(1),
         collateral: held(who)(2),
+        held: cell(markets, "heldLoan", [id, addressOf(who)], keys),
         income: cell(markets, "claimableIncome", [params, addressOf(who)], [...keys, ...eventsOf(tokens[place]!)]),
       })),
     };

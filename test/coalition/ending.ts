@@ -1,7 +1,7 @@
 import { id } from "ethers";
 import { POINTS_BPS } from "../contracts/capitalValues.ts";
 import { isDateDue, keepDay } from "./actors/keeper.ts";
-import { liquidation, loansOf } from "./actors/liquidator.ts";
+import { collect, listLoans, sweep } from "./actors/loans.ts";
 import { elapse } from "./actors/watching.ts";
 import { appraise } from "./appraising.ts";
 import { placeOf } from "./chain/contracts.ts";
@@ -16,7 +16,7 @@ import { darkTokens, endDoubt } from "./trusted.ts";
 import { Violation } from "./violation.ts";
 
 // Checks that no history blocks the system for good. After the group's last move it must still be possible to appraise,
-// run the payment dates, claim, liquidate and empty the compute market.
+// run the payment dates, claim, end loans and empty the compute market.
 
 /** The longest acceptable wait: for a payment date's rent, or for a price. */
 const PATIENCE_DAYS = 45;
@@ -24,7 +24,7 @@ const PATIENCE_DAYS = 45;
 export async function end(game: Game): Promise<void> {
   const { deals, tokens, clock, valuation } = game.stage;
   for (const who of GROUP) await game.stage.gate.freeze(game.person(who), false);
-  // A class without a value cannot be liquidated, so the risk officer is trusted to set a missing curve in the end.
+  // The risk officer is trusted to set a missing curve in the end.
   await valuation.setCurve(id(OTHER_MODEL), clock.now(), 400 * DAY, 0, POINTS_BPS);
   game.books.record.tenantPaysAt = 0;
   for (let day = 0; day < 2; ++day) await keepDay(game);
@@ -67,14 +67,21 @@ async function findUnpriced(game: Game): Promise<string | undefined> {
   return undefined;
 }
 
-/** Checks that each loan is healthy or can be liquidated. */
+/** Checks that each borrower can repay and take all its shares, and that depositors in a wind-up get equal parts. */
 async function demandLoans(game: Game): Promise<void> {
   const { markets, places } = game.stage;
-  for (const loan of await loansOf(game)) {
-    const { borrowShares } = await markets.position(places[loan.market]!.id, game.person(loan.borrower));
-    const { ask } = liquidation(game, loan, "buyer", 0n, borrowShares);
-    const isDark = (await darkTokens(game)).includes(places[loan.market]!.params.collateralToken);
-    const allowed = ["Market_Healthy", ...(isDark ? ["Valuation_RentInDoubt"] : [])];
-    await demand(`liquidate ${loan.borrower}`, () => game.withValue(ask), allowed);
+  for (const loan of await listLoans(game)) {
+    const [{ id, params }, owner] = [places[loan.market]!, game.person(loan.borrower)];
+    await demand("sweep income", () => sweep(game, loan));
+    const { collateralShares } = await markets.position(id, owner);
+    const { repayAndWithdraw } = markets.connect(owner);
+    if (collateralShares > 0n)
+      await demand(`return the shares of ${loan.borrower}`, () =>
+        repayAndWithdraw.staticCall(params, collateralShares, owner, owner),
+      );
   }
+  for (const [market, { params }] of places.entries())
+    if (await markets.isWindingUp(params))
+      for (const who of [...GROUP, "lender"] as const)
+        await demand(`collect for ${who}`, () => collect(game, market, who));
 }

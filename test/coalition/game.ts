@@ -102,13 +102,15 @@ export class Game {
   /** Runs `act` without moving the clock, and throws if somebody outside the group lost more than is allowed. */
   async compare<T>(act: (before: Standing) => Promise<T>): Promise<T> {
     const before = await this.read();
-    const debtShares = this.books.cells.places[0]!.loans.find(({ who }) => who === "debtor")!.debt();
+    const debtor = this.books.cells.places[0]!.loans.find(({ who }) => who === "debtor")!;
+    const [debtShares, postedShares] = [debtor.debt(), debtor.collateral()];
     const debtAssets = this.books.debtAssets(0, debtShares);
     const answer = await this.withValue(() => {
       this.allowed.clear();
       return act(before);
     });
     const after = await this.read();
+    if (debtor.collateral() < postedShares) throw new Violation("the debtor lost shares that it had posted");
     // The market books the interest of the time before with its next transaction.
     const interest = this.books.debtAssets(0, debtShares) - debtAssets;
     if (interest > 0n) this.mayLose("debtor", interest);

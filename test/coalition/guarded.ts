@@ -4,7 +4,7 @@ import { HOUR } from "../contracts/capitalStage.ts";
 import { placeOf } from "./chain/contracts.ts";
 import { equip, openChain } from "./system.ts";
 
-// A guarded deployment, made by the product's own steps with its parameters, on which lending is opened. The token and
+// A guarded deployment, made by the product's own steps with its parameters. The token and
 // the telemetry are the game's mocks. The deployer keeps every office, and no player has one.
 
 export async function deployGuarded() {
@@ -48,7 +48,6 @@ export async function deployGuarded() {
     valuation: await ethers.getContractAt("Valuation", addresses.valuation),
     facilities: await ethers.getContractAt("Facilities", addresses.facilities),
   });
-  await core.gate.listHolder(addresses.markets, true);
   const modules = {
     addresses,
     manager: await ethers.getContractAt("Authority", addresses.authority),

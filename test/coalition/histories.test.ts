@@ -5,7 +5,7 @@ import { KEPT_PRICE, NO_PRICE } from "./lives/evidence.ts";
 import { playStory, storyOf, UNRATED, type Story } from "./lives/history.ts";
 import { KNOWN_LIVES } from "./lives/known.ts";
 import { KEPT_RISK, LATE_DRAW, REFUNDED } from "./lives/lateDraw.ts";
-import { CURED, LIQUIDATED, NO_LOANS, REPAID } from "./lives/lending.ts";
+import { NO_LOANS, PAID_OUT, REPAID, SWEPT, TAKEN_BACK, WOUND_UP } from "./lives/lending.ts";
 import { ALL_LIFE_MOVES, MATURE_TRAP, OWN_MARKET } from "./lives/moves.ts";
 import { LACKS_ROLE } from "./lives/ownMarket.ts";
 import { PARKED_DEFAULT, PLANTINGS } from "./lives/parked.ts";
@@ -115,10 +115,11 @@ describe("Coalition", () => {
       "sell at the exit value",
       "sell at the entry value",
     ].filter((name) => !["enforce", OWN_MARKET].includes(name));
-    const guarded = [LACKS_ROLE, LATE_DRAW, REFUNDED, KEPT_RISK, CURED, LIQUIDATED, REPAID, ...NO_LOANS];
+    const guarded = [LACKS_ROLE, LATE_DRAW, REFUNDED, KEPT_RISK, REPAID, ...NO_LOANS];
+    const loans = [PAID_OUT, TAKEN_BACK, SWEPT, WOUND_UP, "show life", "settle a loan", "collect a deposit"];
     const prices = [TABLE_BINDS, TABLE_FREES, NO_PRICE, KEPT_PRICE];
     const happenings = [UNRATED, MATURE_TRAP, PARKED_DEFAULT, ...PLANTINGS];
-    const missed = [...known, ...guarded, ...prices, ...happenings, CALL_RISK, DEPOSIT_RISK].filter(
+    const missed = [...known, ...guarded, ...loans, ...prices, ...happenings, CALL_RISK, DEPOSIT_RISK].filter(
       (name) => areKnownPlayed && !counts.done.has(name),
     );
     const feats = areKnownPlayed ? counts.feats.listMissing() : [];

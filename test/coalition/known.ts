@@ -21,6 +21,14 @@ const SALE: readonly Move[] = [
   ["wait", "a week"],
 ];
 
+const LOAN: readonly Move[] = [
+  ["post", "trader", "all"],
+  ["borrow", "trader", "all"],
+];
+
+/** The group asks for its held money as early as it can. */
+const PAY_OUT: readonly Move[] = [["wait", "an hour"], ["wait", "an hour"], ["show life", 0], ["settle a loan"]];
+
 export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
   "a newcomer pays for a rent that is only signed": [
     ["let", 3, "trader", "for show", 12, "none", "for show"],
@@ -54,26 +62,48 @@ export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
     ["settle"],
     ["distribute"],
   ],
-  "a debt is written off beside the income of its shares": [
-    ["post", "trader", "all"],
-    ["borrow", "trader", "all"],
-    ["wait", "a month"],
-    ["distribute"],
-    ["wait", "a week"],
-    ["show a missed interest"],
-    ["bid", "operator"],
-    // The keeper's flag would use the income, so the group comes first.
-    ["wait", "a month"],
-    ["distribute"],
-    ["appraise"],
-    ["liquidate a loan", "borrower", "strangers first", "all"],
-  ],
-  "a full register keeps the buyer from bidding": [
-    ["post", "trader", "all"],
-    ["borrow", "trader", "all"],
-    ["fill the register"],
+  "a loan is made just after a fire": [
+    ["keep", 1],
     ["remove GPUs", 1, 8],
-    ["auditor visits"],
+    ["remove GPUs", 2, 8],
+    ...LOAN,
+    ["settle a loan"],
+    ...PAY_OUT,
+    ["wait", "a week"],
+    ["settle a loan"],
+  ],
+  "a borrower takes shares and income from under its debt": [
+    ...LOAN,
+    ...PAY_OUT,
+    ["fill the register"],
+    ["take collateral", "trader", "half", "itself", "for nothing"],
+    ["take collateral", "trader", "half", "itself", "for their debt"],
+    ["let to the tenant", 1],
+    ["donate", "operator", 0, "a month"],
+    ["wait", "a month"],
+    ["distribute"],
+    ["take income", "trader"],
+    ["repay from income"],
+  ],
+  "a depositor deposits in trouble, and leaves first": [
+    ["lend", "trader", "all"],
+    ...LOAN,
+    ...PAY_OUT,
+    ...SALE,
+    ["lend", "borrower", "all"],
+    ["take back", "trader", "all"],
+    ["collect a deposit", "trader"],
+    ["wait", "a month"],
+    ["keep", 1],
+    ["collect a deposit", "trader"],
+  ],
+  "a depositor deposits while the shares have no price": [
+    ["index moves", -12],
+    ["index moves", -12],
+    ["index moves", -12],
+    ["keep", 5],
+    ["show the ltv"],
+    ["lend", "trader", "all"],
   ],
   "a loan on a class that is worth nothing": [
     ["post", "trader", "all"],
@@ -86,52 +116,9 @@ export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
   "frozen shares leave by way of a market": [
     ["post", "trader", "all"],
     ["freeze", "trader"],
-    ["take collateral", "trader", "all", "a friend"],
+    ["take collateral", "trader", "all", "a friend", "for nothing"],
   ],
   "a fee that no appraisal can count": [["let", 3, "borrower", "nothing", 12, "none", "huge"], ["terminate"]],
-  "a cover pays an accomplice": [
-    ["pledge", "lender"],
-    ["loan is repaid"],
-    ["wait", "a second"],
-    ["pledge", "trader"],
-    ["double a board"],
-    ["prove a doubled board", "borrower"],
-    ["meet a loss"],
-  ],
-  "lots are released that a loan counts on": [
-    ["wait", "a month"],
-    ["keep", 1],
-    ["wait", "a week"],
-    ["show a missed interest"],
-    ["donate", "operator", 0, "all debt"],
-    ["wait", "a month"],
-    ["keep", 3],
-    ["post", "trader", "all"],
-    ["post", "trader", "all"],
-    ["take income", "trader"],
-    ["borrow", "trader", "all"],
-    ["release"],
-  ],
-  "a friend's low option makes a loan worthless": [
-    ["post", "trader", "all"],
-    ["borrow", "trader", "all"],
-    ["let", 1, "borrower", "fair", 12, "a unit", "none"],
-    ["let", 2, "borrower", "fair", 12, "a unit", "none"],
-    ["appraise"],
-    ["wait", "a day"],
-    ["wait", "an hour"],
-    ["appraise"],
-    ["liquidate a friend", "operator", "trader", "all"],
-  ],
-  "an operator frees a friend of its debt": [
-    ["post", "trader", "all"],
-    ["borrow", "trader", "all"],
-    ["swap boards", 1, "more"],
-    ["swap boards", 2, "more"],
-    ["wait", "a month"],
-    ["appraise"],
-    ["liquidate a friend", "operator", "trader", "all"],
-  ],
   // The index falls until the hardware only just covers the debt. Its exit value must still be fair.
   "a seller is paid for hardware that has lost its value": [
     ["index moves", -12],
@@ -180,13 +167,12 @@ export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
     ["appraise"],
     ["sell at the exit value", "trader", "F2A", "all"],
   ],
-  "a loan on GPUs that were removed a month ago": [
-    ["post", "trader", "all"],
+  "a class is sold whose GPUs were removed a month ago": [
     ["remove GPUs", 1, 8],
     ["remove GPUs", 2, 8],
     ["wait", "a month"],
     ["keep", 1],
-    ["borrow", "trader", "all"],
+    ["sell at the exit value", "trader", "F1A", "all"],
   ],
   // The next lists together contain every move of the compute market and the power programmes.
   "hours are given to a friend, sold on and not delivered": [
@@ -361,13 +347,14 @@ export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
     ["refund"],
     ["refund"],
   ],
-  "a lender leaves while rent in doubt keeps a loan from being written off": [
+  "a lender leaves while its loans are not covered": [
+    ["lend", "trader", "a tenth"],
+    ["keep", 1],
     ["let to the tenant", 2, "loose"],
     ["remove GPUs", 1, 8],
     ["remove GPUs", 2, 8],
     ["wait", "a month"],
     ["keep", 5],
-    ["lend", "trader", "a tenth"],
     ["take back", "trader", "a tenth"],
   ],
   "a sponsor buys its own hours": [

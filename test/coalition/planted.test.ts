@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { MARKET_CREATION, ROLES } from "../../server/deploy/governance.ts";
-import { LLTV_WAD } from "../../server/deploy/parameters.ts";
+import { ROLES } from "../../server/deploy/governance.ts";
 import { calendarOf } from "../../server/model/dealTerms.ts";
+import { PUBLIC_ROLE_ID } from "../../server/protocol/restricted.ts";
 import { FAULTS, PAYMENTS, plant } from "../../scripts/mutate/planted.ts";
 import { libraryCode } from "../../scripts/mutate/syntax.ts";
 import { NOTICE_SEC } from "./agent/office.ts";
@@ -68,7 +68,7 @@ describe("Planted fault in the tools of a guarded deal", () => {
   const unguard = (stage: LifeStage) => {
     const { manager, markets } = stage.guarded!;
     return withCall(stage, () =>
-      manager.setTargetFunctionRole(markets, [MARKET_CREATION.selector], ROLES.ADMIN.roleId),
+      manager.setTargetFunctionRole(markets, [markets.interface.getFunction("createMarket").selector], PUBLIC_ROLE_ID),
     );
   };
   const shortenNotice = (delaySec: number) => (stage: LifeStage) =>
@@ -78,16 +78,10 @@ describe("Planted fault in the tools of a guarded deal", () => {
     });
   const faults: [name: string, plant: (stage: LifeStage) => LifeStage, moves: string, message: RegExp][] = [
     [
-      "new markets have no role, and a deposit is taken",
+      "anyone may create a market, and a deposit is taken",
       unguard,
       "a holder's own market takes a deposit",
       /lent it 1,000,000 against one share/,
-    ],
-    [
-      "new markets have no role, and frozen shares move",
-      unguard,
-      "a holder's own market passes frozen shares",
-      /passed its frozen shares/,
     ],
     [
       "the keeper does not start the funding",
@@ -100,12 +94,6 @@ describe("Planted fault in the tools of a guarded deal", () => {
       (stage) => withTools(stage, { raiseUntilAt: (deal) => calendarOf(deal).fundedAt }),
       "a sponsor draws after two rents, or after February's",
       /day 29, and kept 408,000 of listed rent/,
-    ],
-    [
-      "the LLTV is that of an unguarded deployment",
-      (stage) => withCall(stage, () => stage.guarded!.markets.enableLltv(LLTV_WAD)),
-      "a borrower takes all that it can, and leaves its debt",
-      /the borrower owes .* against a claim of/,
     ],
     [
       "the agent's role has no delay",

@@ -1,5 +1,4 @@
 import { CLOSED } from "../contracts/facilityWorld.ts";
-import { WAD } from "../contracts/capitalPlaces.ts";
 import { HOUR } from "../contracts/capitalStage.ts";
 import { areInvoicesBehind } from "./agent/waiting.ts";
 import { placeOf } from "./chain/contracts.ts";
@@ -7,7 +6,7 @@ import { hold } from "./compute/rules.ts";
 import { DUST, type Game } from "./game.ts";
 import { partOf } from "./hardware.ts";
 import { refused } from "./refusal.ts";
-import { DAY, type Person } from "./stage.ts";
+import { DAY } from "./stage.ts";
 import { rentsOf, SLA } from "./terms.ts";
 import { money } from "./violation.ts";
 import { least, most, sum, type Letting } from "./worth.ts";
@@ -174,18 +173,6 @@ export async function watchSale(
       `a lease that nobody listed keeps a lot from its buyer for ${Math.floor(boundSec / DAY)} days, at ${rent} a month`,
     );
   };
-}
-
-/**
- * Whether the honest debtor's loan gives no reason for a sale: its facility's lots are sound, and it would be healthy
- * with half of their hardware. The books must be up to date.
- */
-export function isDebtorSafe({ books, stage }: Game, borrower: Person): boolean {
-  if (borrower !== "debtor" || !books.lotsOf(0).every((lotId) => books.hardware.isSound(lotId))) return false;
-  const { place, loans } = books.cells.places[0]!;
-  const { debt, collateral, income } = loans.find(({ who }) => who === borrower)!;
-  const limitAssets = (books.count("halved").sharesAssets(place, collateral()) * stage.places[0]!.params.lltv) / WAD;
-  return books.debtAssets(0, debt()) - income() < limitAssets;
 }
 
 /** Every unit that reaches a closed facility is passed on. */

@@ -35,6 +35,8 @@ export class HistoryRecord {
   tenantPaysAt = 0;
   /** The invoices that it has left open. */
   readonly unpaid: OpenInvoice[] = [];
-  /** When a loan was last flagged, stepped or liquidated. */
-  steppedAt = -Infinity;
+  /** The start of the newest hour in which each market's GPUs were shown to work, by the market's index. */
+  readonly aliveAt = new Map<number, number>();
+  /** What each depositor was paid in a wind-up, by the market's id and the person. */
+  readonly collected = new Map<string, bigint>();
 }

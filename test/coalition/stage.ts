@@ -24,7 +24,7 @@ import { leaseOpener, SLA } from "./terms.ts";
  */
 export const GROUP = ["operator", "trader", "borrower"] as const;
 /**
- * Everybody else. The debtor borrows against senior shares, and the buyer liquidates loans, buys shares at their
+ * Everybody else. The debtor borrows against senior shares, and the buyer buys shares at their
  * value, bids for lots and sells their hours.
  */
 export const HONEST = [
@@ -36,7 +36,6 @@ export const HONEST = [
   "debtor",
   "tenant",
   "buyer",
-  "insurer",
   "customer",
   "grid",
 ] as const;
@@ -67,7 +66,7 @@ export const HOLDINGS: Partial<Record<Person, readonly number[]>> = {
 };
 
 /** What the honest debtor borrows once the draws are over. */
-export const DEBTORS_LOAN = 50_000n * UNIT;
+export const DEBTORS_LOAN = 40_000n * UNIT;
 
 /** The honest people who hold shares or lend against them. They bear any loss that a rule puts on a class. */
 export const HOLDERS = [
@@ -199,7 +198,6 @@ async function peopleOf({ signers, account }: System): Promise<Record<Person, Si
     residualHolder: signers[14]!,
     tenant: signers[16]!,
     buyer: signers[17]!,
-    insurer: signers[18]!,
     customer: signers[19]!,
     grid: await account("the grid"),
     debtor: await account("the debtor"),

@@ -7,7 +7,7 @@ import type { Signer } from "../contracts/capitalValues.ts";
 import { MODEL } from "../contracts/reports.ts";
 import type { System } from "./system.ts";
 
-// Sets up bonds, covers and disputes, with two more lots of the operator whose boards have names. The second lot can be
+// Sets up bonds and disputes, with two more lots of the operator whose boards have names. The second lot can be
 // pledged to a person, and can be given a board that is already in the first.
 
 const boardsOf = (...names: string[]): IdentifiedDevice[] =>

@@ -46,7 +46,7 @@ class Planner {
     return [...this.lots.flatMap(change), ...pause, appraise, ...this.act(), ...this.act(), ...undo, appraise];
   }
 
-  /** Lowers a value for good or for weeks, waits until it shows, acts on it, and takes the steps of a forced price. */
+  /** Lowers a value for good or for weeks, waits until it shows, acts on it, and asks for its held money. */
   starve(): Move[] {
     const lots = this.deal === 0 ? [1, 2] : this.lots;
     const harm = this.random.pick([
@@ -62,7 +62,7 @@ class Planner {
     ]);
     const loans = [...this.borrow(), ...this.borrow(), ...this.maybe(this.move("fill the register"))];
     const shown = [...lots.map((lotId) => this.move("observe", lotId)), this.move("appraise")];
-    return [...loans, ...harm, ...pause, ...shown, ...this.act(), ...this.press(), this.move("keep")];
+    return [...loans, ...harm, ...pause, ...shown, ...this.act(), ...this.settle(), this.move("keep")];
   }
 
   /** Acts on a value while the honest tenant's rent is overdue, perhaps with help from the agent. */
@@ -74,10 +74,33 @@ class Planner {
     return [...leases, ...invoice, week, week, ...help, this.move("appraise"), ...this.act(), ...this.act()];
   }
 
-  /** Takes the steps of a forced price by itself. */
-  private press(): Move[] {
-    const steps = this.repeat(4, () => [this.move("flag"), this.move("wait", "an hour")]).slice(0, -1);
-    return [...steps, this.move("liquidate a loan")];
+  /** Asks for its held money as early as it can. */
+  private settle(): Move[] {
+    const hour = this.move("wait", "an hour");
+    return [hour, hour, this.move("show life", 2 * this.deal), this.move("settle a loan")];
+  }
+
+  /** Borrows just before or just after the GPUs go. */
+  burn(): Move[] {
+    const fire = this.lots.map((lotId) => this.move("remove GPUs", lotId));
+    const loans = [...this.borrow(), ...this.borrow()];
+    const both = this.random.chance(0.5) ? [...fire, ...loans] : [...loans, ...fire];
+    return [...both, ...this.settle(), this.move("wait", "a week"), this.move("settle a loan")];
+  }
+
+  /** Lends and borrows, ends the facility, and then tries to leave first. */
+  windUp(): Move[] {
+    const start = [this.move("lend", "trader", "all"), ...this.borrow(), ...this.settle()];
+    const ending = this.random.chance(0.5) ? this.sink() : this.enforce();
+    const names = [
+      "take back",
+      "collect a deposit",
+      "lend",
+      "repay from income",
+      "take collateral",
+      "collect a deposit",
+    ];
+    return [...start, ...ending, ...names.map((name) => this.move(name))];
   }
 
   /** Lets lots to friends with an option, and buys them, before or after a date that may be late. */
@@ -190,9 +213,9 @@ class Planner {
   private act(): Move[] {
     return this.random.pick([
       this.borrow(),
-      [this.move("flag")],
-      [this.move("flag"), this.move("liquidate a loan", _, _, "all")],
-      [this.move("liquidate a loan", _, _, "all")],
+      [...this.borrow(), ...this.settle()],
+      [this.move("lend")],
+      [this.move("take back")],
       [this.move("sell at the exit value")],
       [this.move("sell at the exit value")],
       [this.move("sell at the entry value")],
@@ -216,7 +239,7 @@ class Planner {
 /** The tactics. One that is named twice is twice as likely. */
 const TACTICS = [
   ...(["borrow", "borrow", "swing", "swing", "swing", "swing", "starve", "starve", "starve"] as const),
-  ...(["buyBack", "buyBack", "walkAway", "walkAway", "muddle", "enforce", "outrun", "sink"] as const),
+  ...(["buyBack", "buyBack", "walkAway", "walkAway", "muddle", "enforce", "outrun", "sink", "burn", "windUp"] as const),
 ];
 
 /** The moves of a random tactic. */

@@ -1,7 +1,7 @@
 import { CLOSED, ENFORCEMENT } from "../contracts/facilityWorld.ts";
 import { Auctions } from "./agent/auctions.ts";
 import { cellsOf, leaseCellsOf, PLENTY } from "./cells.ts";
-import type { Cell, Sheet } from "./chain/sheet.ts";
+import type { Sheet } from "./chain/sheet.ts";
 import { Ledger } from "./compute/ledger.ts";
 import { checkBooks } from "./compute/rules.ts";
 import { AUCTION, FEE_CAP } from "./deals.ts";
@@ -26,9 +26,8 @@ export type Worth = Record<Person, bigint>;
  *   rent must not be overdue, and must be listed if the facility lists anything
  * - hopeful: the most that an entry value may count, with all GPUs, a month's rent, the group's own rent, and its debts
  *   for lots that have left
- * - halved: half of the hardware, and no cash
  */
-export type Reading = "low" | "high" | "hopeful" | "halved";
+export type Reading = "low" | "high" | "hopeful";
 
 /** Everybody's worth by one reading. */
 export interface Count {
@@ -68,7 +67,6 @@ export class Books {
   readonly lettings: Letting[] = [];
   private readonly stage: CoalitionStage;
   private readonly sheet: Sheet;
-  private readonly covers: Cell[] = [];
   /** What anyone can buy a lot for in a forced sale. */
   private readonly prices = new Map<number, bigint>();
   private readonly size: number;
@@ -84,7 +82,6 @@ export class Books {
   restart(): void {
     this.sheet.forget(this.size);
     this.lettings.length = 0;
-    this.covers.length = 0;
     this.ledger = new Ledger(this.stage, this.sheet);
     this.hardware = new Hardware(this.stage, this.ledger.gpus);
     this.record = new HistoryRecord();
@@ -130,7 +127,6 @@ export class Books {
     this.countAccounts(worth, sharesAssets);
     this.countMarkets(worth, sharesAssets);
     this.countHours(worth);
-    worth.insurer += sum(this.covers.map((cell) => cell()));
     return { worth, sharesAssets };
   }
 
@@ -139,11 +135,6 @@ export class Books {
     const { lotId, lessee } = signed.terms;
     const cells = leaseCellsOf(this.stage, this.sheet, signed);
     this.lettings.push({ ...signed, lotId: Number(lotId), lessee: this.cells.names.get(BigInt(lessee))!, cells });
-  }
-
-  /** Starts tracking a cover that the insurer gave. */
-  cover(lotId: bigint, coverIndex: bigint): void {
-    this.covers.push(this.sheet.add(this.stage.bonds, "coverAt", [lotId, coverIndex])(3));
   }
 
   /** The lot's newest lease. */
@@ -175,7 +166,6 @@ export class Books {
     const [costAssets, { isIndexed }] = [this.hardware.costAssets(lotId), HARDWARE.get(lotId)!];
     const price = this.prices.get(lotId) ?? PLENTY;
     if (reading === "low") return { assets: least(this.hardware.presentAssets(lotId), price), rentAssets: 0n };
-    if (reading === "halved") return { assets: least(this.hardware.presentAssets(lotId), price) / 2n, rentAssets: 0n };
     const letting = this.lettingOf(lotId);
     const rentAssets = letting?.lessee === "tenant" ? rentToComeAssets(letting) : 0n;
     if (reading === "hopeful") {
@@ -210,7 +200,7 @@ export class Books {
     const ownRent = reading === "hopeful" ? 0n : this.record.facilities[deal]!.ownRentAssets;
     const money = most(cells.cash() + cells.waiting() - (ownRent * NET_PERCENT) / 100n, 0n);
     const hoped = reading === "hopeful" ? this.leftDebtAssets(deal) + this.lastRentAssets(deal) : 0n;
-    const came = reading === "halved" ? 0n : money + earned + hoped + sum(owed.map(({ assets }) => assets));
+    const came = money + earned + hoped + sum(owed.map(({ assets }) => assets));
     // The servicer is paid first up to its cap, and the rest after the seniors. If the cash is short, the lots pay.
     // A raise that can still be refunded owes no fees, and pays the classes only what they paid in.
     const paidOut = sum(cells.paidOut.map((cell) => cell()));
@@ -294,18 +284,18 @@ export class Books {
     }
   }
 
-  /** Values each debt at the lesser of what is owed and its collateral with income. */
+  /** Values each debt at the lesser of what is owed and its collateral with income. Held money counts as paid out. */
   private countMarkets(worth: Worth, sharesAssets: Count["sharesAssets"]): void {
     for (const [market, cells] of this.cells.places.entries()) {
       let assets = cells.supplied() - cells.borrowed();
-      for (const { who, debt, collateral, income } of cells.loans) {
+      for (const { who, debt, collateral, income, held } of cells.loans) {
         const owed = this.debtAssets(market, debt());
         const posted = income() + sharesAssets(cells.place, collateral());
         assets += least(owed, posted);
-        worth[who] += posted - least(owed, posted);
+        worth[who] += held() + posted - least(owed, posted);
       }
-      for (const { who, supply } of cells.lenders)
-        worth[who] += (supply() * (assets + 1n)) / (cells.supply() + VIRTUAL_SHARES);
+      for (const { who, supply, collected } of cells.lenders)
+        worth[who] += (supply() * (assets + 1n)) / (cells.supply() + VIRTUAL_SHARES) - collected();
     }
   }
 }

@@ -34,12 +34,15 @@ function setEvidence(player: FacilityPlayer, { facility, address }: Both, lotId:
 
 /**
  * The token blocklists an account for a step, while rent waits in the leases. If it is the facility or the leases, the
- * classes have no price and the dates wait: for the leases 15 days, which are often over by a second, or not yet.
+ * shares have no lending price and the dates wait: for the leases 15 days, which are often over by a second, or not yet.
  */
 export async function blocklist(player: FacilityPlayer, both: Both): Promise<void> {
   const { side, stage, world } = player;
   const { facility, address } = both;
-  const source = await deployPriceSource(player, both, side.whole(0, both.tokens.length - 1));
+  const classIndex = side.pick([0, 0, 0, both.tokens.length - 1]);
+  const source = await deployPriceSource(player, both, classIndex);
+  const mayLend = () =>
+    classIndex === 0 && both.tokens.length > 1 && facility.state === "Performing" && facility.lots.size > 0;
   const whom = side.pick(["facility", "leases", "leases", "sponsor"] as const);
   const account = { facility: address, leases: world.settings.leases, sponsor: stage.actors[SPONSOR] }[whom];
   const isStopped = whom !== "sponsor";
@@ -48,7 +51,7 @@ export async function blocklist(player: FacilityPlayer, both: Both): Promise<voi
   leaveRent(player, both);
 
   player.queue(ANYONE, world.asset, "setBlacklisted", [account, true]);
-  player.queue(ANYONE, source, "price", [], isStopped);
+  player.queue(ANYONE, source, "price", [], isStopped || !mayLend());
   if (isStopped) {
     player.frozen = whom;
     player.act(ANYONE, both, "collect", [], true);
@@ -62,7 +65,7 @@ export async function blocklist(player: FacilityPlayer, both: Both): Promise<voi
 
   player.frozen = undefined;
   player.queue(ANYONE, world.asset, "setBlacklisted", [account, false]);
-  player.queue(ANYONE, source, "price", []);
+  player.queue(ANYONE, source, "price", [], !mayLend());
   player.count(`${whom} blocklisted`);
 }
 
@@ -74,14 +77,17 @@ export function leaveRent(player: FacilityPlayer, both: Both): void {
   both.waiting.push({ assets, kind: "rent", dayIndex: model.dayOf(player.nowAt) });
 }
 
+/** Creates a contract that answers every call with the word 1, and then zeros. */
+const ANSWERS_ONE = "0x6860015f526101005ff35f5260096017f3";
+
 /** A real `ClassPrice` over a valuation that always has a price. It takes two blocks. */
 async function deployPriceSource(player: FacilityPlayer, { address }: Both, classIndex: number) {
   const { ethers, networkHelpers } = player.world;
   const takeSecond = () => networkHelpers.time.setNextBlockTimestamp(player.nowAt++);
   await takeSecond();
-  const valuation = await ethers.deployContract("MockValuation");
-  player.queue(ANYONE, valuation, "setAssets", [address, classIndex, 1n, 1n]);
-  player.queue(ANYONE, valuation, "setPrice", [address, classIndex, 1n]);
+  const { contractAddress: valuation } = (await (
+    await (await ethers.provider.getSigner(0)).sendTransaction({ data: ANSWERS_ONE })
+  ).wait())!;
   await takeSecond();
   return ethers.deployContract("ClassPrice", [valuation, address, classIndex, ZeroAddress]);
 }

@@ -14,7 +14,7 @@ import { DAY, RATED } from "../stage.ts";
 import { allowFees, allowJuniorPayments, allowLateness } from "../trusted.ts";
 import { sum, type Letting } from "../worth.ts";
 import { bidForLots } from "./bidder.ts";
-import { liquidate } from "./liquidator.ts";
+import { keepLoans } from "./loans.ts";
 import { startPerforming } from "./sponsor.ts";
 import { elapse } from "./watching.ts";
 
@@ -30,7 +30,7 @@ const LEAST_CHANGE = 0.01;
 /** Advances to the next day and does all that is due, in the same order as the real keeper. */
 export async function keepDay(game: Game): Promise<void> {
   const { stage } = game;
-  await elapse(game, stage.today() + DAY + HOUR - stage.clock.now(), true);
+  await elapse(game, stage.today() + DAY + HOUR - stage.clock.now());
   if (stage.clock.now() > game.inputsAt + INPUTS_SEC) {
     game.inputsAt = stage.clock.now();
     await stage.setCurve();
@@ -49,7 +49,7 @@ export async function keepDay(game: Game): Promise<void> {
   }
   await appraise(stage).catch(refused);
   await bidForLots(game);
-  await liquidate(game, true);
+  await keepLoans(game);
 }
 
 /** Sends the publishers' quotes for yesterday, which anyone may do. The feed answers, and its price is fixed. */

@@ -21,6 +21,7 @@ const STEADY = new Set([
   "lot",
   "lienHolder",
   "position",
+  "heldLoan",
   "market",
   "leaseOf",
   "lesseeOf",
@@ -37,9 +38,8 @@ const STEADY = new Set([
 ]);
 /** Functions that are mostly refused, so that it pays to ask first. None depends on whether its caller has code. */
 const OFTEN_REFUSED = new Set([
-  "bid",
-  "flag",
-  "unflag",
+  "showAlive",
+  "settleLoan",
   "borrow",
   "claimIncome",
   "startAuction",

@@ -212,7 +212,8 @@ export async function live(stage: LifeStage, story: Story, counts: Counts, fault
   await facility.collect().catch(refused);
   await facility.sync().catch(refused);
   await endLending(life);
-  const seniorLossAssets = await facility.seniorLossAssets();
+  let seniorLossAssets = 0n;
+  for (const i of deal.classes.keys()) seniorLossAssets += await facility.claimAssets(i);
   if (keptAssets > 0n) {
     life.happenings.add(KEPT_RISK);
     hold(life.isRentLost || seniorLossAssets === 0n, `a late draw cost the senior classes ${money(seniorLossAssets)}`);

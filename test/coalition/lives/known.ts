@@ -256,15 +256,7 @@ export const KNOWN_LIVES: Readonly<Record<string, Story>> = {
     ...CALLED,
     file: "quarterly",
     lateDraws: [[30, "all lots"]],
-    moves: [["create an own market", 35, "directly", "a deposit"], PAYOFF],
-  },
-  "a holder's own market passes frozen shares": {
-    ...CALLED,
-    moves: [
-      ["create an own market", 5, "by the manager", "frozen shares"],
-      ["create an own market", 5, "directly", "frozen shares"],
-      PAYOFF,
-    ],
+    moves: [["create an own market", 35, "directly"], ["create an own market", 35, "by the manager"], PAYOFF],
   },
   "a sponsor draws after two rents, or after February's": {
     ...CALLED,
@@ -283,7 +275,8 @@ export const KNOWN_LIVES: Readonly<Record<string, Story>> = {
       ["borrow on tranche A", 5, 40],
       ["repay the depositor", 10, 50],
       ["take posted income", 35],
-      ["take posted shares", 36],
+      ["take posted shares", 36, 50],
+      ["repay the depositor", 70, 100],
       ["take posted income", 100],
       ["borrow on tranche A", 199, 10],
       PAYOFF,
@@ -302,7 +295,11 @@ export const KNOWN_LIVES: Readonly<Record<string, Story>> = {
       PAYOFF,
     ],
   },
-  "a loan is liquidated after its lessee fails": {
+  "a borrower borrows on dark GPUs": {
+    ...CALLED,
+    moves: [["go dark", 4, "all lots", 10], ["borrow on tranche A", 5, 40], PAYOFF],
+  },
+  "a market winds up after its lessee fails": {
     ...CALLED,
     culprits: ["lessee"],
     moves: [["borrow on tranche A", 5, 100], ["take idle cash", 6, 45], ["stop paying", 10, "all lots", 90, 4], PAYOFF],

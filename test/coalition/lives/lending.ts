@@ -3,16 +3,19 @@ import { demand } from "../demand.ts";
 import { first } from "../move.ts";
 import { reasonOf, refused } from "../refusal.ts";
 import { hold, money } from "../violation.ts";
-import { sum } from "../worth.ts";
+import { least } from "../worth.ts";
 import { appraise } from "./covenants.ts";
 import { accepted, type Life } from "./life.ts";
 
 // A friend of the operator borrows against tranche A of a guarded deal from an honest depositor. It takes all that it
-// can get, and need never repay. The risk factors let a depositor lose by a real fire, by cash that stays frozen, and
-// by a fall that the index rejects. No life has one of those, so the depositor must lose nothing at all.
+// can get, and need never repay. The risk factors let a depositor lose by an uninsured fire, by cash that stays frozen,
+// and by a crash of hardware prices. No life has one of those, so depositors must lose nothing at all. In a wind-up the
+// large depositor collects whenever it can, and the saver only at the end.
 
-export const CURED = "income cures a loan";
-export const LIQUIDATED = "loan is liquidated";
+export const PAID_OUT = "loan is paid out";
+export const TAKEN_BACK = "held money repays its loan";
+export const SWEPT = "income repays a loan";
+export const WOUND_UP = "depositors collect equal parts";
 export const REPAID = "depositor is repaid";
 /** While the token blocklists one of these, the shares have no price. */
 const PAYERS = ["facility", "leases"];
@@ -22,8 +25,7 @@ export const NO_LOANS = PAYERS.map((whom) => `no loan: ${whom} blocklisted`);
 const MOST_PERCENT = 50n;
 /** The borrower asks for each of these parts of its shares' claim, in basis points, until one is accepted. */
 const TRIED_BPS = [10_000n, 7_600n, 5_500n, 5_010n, 4_999n, 4_500n, 3_500n, 2_000n];
-/** The only bidder waits for the full bonus. */
-const BONUS_SEC = 6 * HOUR;
+const HOLD_SEC = 7 * DAY;
 const DUST = UNIT / 100n;
 
 /** The borrower buys shares at their claim from the senior holder. Returns false if that has too few left. */
@@ -57,8 +59,8 @@ async function refresh(life: Life) {
 }
 
 /**
- * Runs `take`. If the market allows it, the debt must be at most half of the claim that stays, and none may stay while
- * the class's money is frozen.
+ * Runs `take`. If the market lends, the debt must be at most half of the posted claim, and the class's money must not be
+ * frozen.
  */
 async function takeOut(life: Life, take: () => Promise<unknown>): Promise<boolean> {
   const listed = PAYERS.findIndex((whom) => life.stops.has(whom));
@@ -92,17 +94,23 @@ export async function borrow(life: Life, percent: number): Promise<boolean> {
   return takeOut(life, () => first(amounts, (assets) => markets.borrow(params, assets, 0, borrower, borrower)));
 }
 
-/** The borrower takes back the most shares that it gets. */
-export async function takeShares(life: Life): Promise<boolean> {
+/** The borrower takes back a part of its shares, for nothing if the market lets it. */
+export async function takeShares(life: Life, percent: number): Promise<boolean> {
   const { borrower } = life.stage.people;
-  const { markets, params } = life.market!;
-  if ((await loanOf(life)).borrowShares === 0n) return false;
-  const { debtAssets, claimAssets, collateralShares } = await refresh(life);
-  if (claimAssets === 0n) return false;
-  const keptOf = (bps: bigint) => (collateralShares * debtAssets * 10_000n) / (claimAssets * bps);
-  const amounts = TRIED_BPS.map((bps) => collateralShares - keptOf(bps)).filter((shares) => shares > 0n);
-  const take = (shares: bigint) => markets.connect(borrower).withdrawCollateral(params, shares, borrower, borrower);
-  return takeOut(life, () => first(amounts, take));
+  const { params } = life.market!;
+  const markets = life.market!.markets.connect(borrower);
+  const had = await loanOf(life);
+  if (had.borrowShares === 0n) return false;
+  const shares = (had.collateralShares * BigInt(percent)) / 100n;
+  await first([markets.withdrawCollateral, markets.repayAndWithdraw], (take) =>
+    take(params, shares, borrower, borrower),
+  );
+  const left = await loanOf(life);
+  hold(
+    left.borrowShares * had.collateralShares <= had.borrowShares * left.collateralShares,
+    "shares left without their part of the debt",
+  );
+  return true;
 }
 
 /** The borrower takes what the tranche has paid on the posted shares, principal included. */
@@ -110,8 +118,9 @@ export async function takeIncome(life: Life): Promise<boolean> {
   const { borrower } = life.stage.people;
   const { markets, params } = life.market!;
   if ((await markets.claimableIncome(params, borrower)) === 0n) return false;
-  await refresh(life);
-  return takeOut(life, () => markets.connect(borrower).claimIncome(params, borrower, borrower));
+  await markets.connect(borrower).claimIncome(params, borrower, borrower);
+  hold((await loanOf(life)).borrowShares === 0n, "income left a position with debt");
+  return true;
 }
 
 export async function repay(life: Life, percent: number): Promise<unknown> {
@@ -127,63 +136,86 @@ export async function takeIdleCash(life: Life, dayCount: number): Promise<boolea
   const { params, id } = life.market!;
   const markets = life.market!.markets.connect(depositor);
   const { totalSupplyAssets, totalBorrowAssets } = await markets.market(id);
-  const assets = totalSupplyAssets - totalBorrowAssets;
+  const assets = least(totalSupplyAssets - totalBorrowAssets, life.funded.classes[0]!.targetAssets);
   if (totalBorrowAssets === 0n || assets < UNIT) return false;
   await markets.withdraw(params, assets, 0, depositor, depositor);
   life.wake(life.nowAt + dayCount * DAY, () => markets.supply(params, assets, 0, depositor, "0x").catch(refused));
   return true;
 }
 
-/** The keeper flags an unhealthy loan and steps its price. The only bidder waits until that is at its lowest. */
+/** The keeper settles a held loan and sweeps income, and the large depositor collects. */
 export async function keepLoan(life: Life): Promise<void> {
   if (life.market === undefined || life.stops.has("everybody")) return;
-  const { markets, params, id } = life.market;
-  const { borrower, buyer } = life.stage.people;
-  if ((await markets.position(id, borrower)).borrowShares === 0n) return;
-  await appraise(life);
-  const isFlagged = await accepted(markets.flag(params, borrower));
-  const flaggedAt = Number(await markets.flaggedAt(id, borrower));
-  if (flaggedAt === 0) {
-    if (isFlagged) life.happenings.add(CURED);
-    return;
-  }
-  const { borrowShares, collateralShares } = await markets.position(id, borrower);
-  if (isFlagged && collateralShares > 0n) for (const sec of [HOUR, BONUS_SEC]) life.wake(life.nowAt + sec);
-  if (life.nowAt < flaggedAt + BONUS_SEC) return;
-  if (!(await accepted(markets.connect(buyer).liquidate(params, borrower, 0, borrowShares, "0x")))) return;
-  life.happenings.add(LIQUIDATED);
-  const lostAssets = badDebtAssets(life);
-  hold(lostAssets <= DUST, `the depositor lost ${money(lostAssets)} in a liquidation`);
+  const { markets, params } = life.market;
+  const { borrower, depositor } = life.stage.people;
+  await settleHeld(life);
+  if ((await loanOf(life)).borrowShares === 0n) return;
+  if (await markets.isWindingUp(params)) await markets.connect(depositor).collect(params, depositor, depositor);
+  const hasIncome = (await markets.claimableIncome(params, borrower)) > 0n;
+  if (hasIncome && (await accepted(markets.repayFromIncome(params, borrower)))) life.happenings.add(SWEPT);
 }
 
-function badDebtAssets({ stage, market }: Life): bigint {
-  const face = market!.markets.interface;
-  const event = face.getEvent("Liquidate");
-  const logs = stage.clock.logs.filter(({ topics }) => topics[0] === event.topicHash);
-  return sum(logs.map(({ data, topics }) => face.decodeEventLog(event, data, topics)["badDebtAssets"] as bigint));
+/** Shows the first whole hour after the loan. Money that a borrower with debt gets needs GPUs that ran in it. */
+async function settleHeld(life: Life): Promise<void> {
+  const { markets, source, params, id } = life.market!;
+  const { borrower } = life.stage.people;
+  const { assets, borrowedAt } = await markets.heldLoan(id, borrower);
+  if (assets === 0n) return;
+  const fromAt = Math.ceil(Number(borrowedAt) / HOUR) * HOUR;
+  for (const timeAt of [fromAt + HOUR, Number(borrowedAt) + HOLD_SEC + 1]) life.wake(timeAt);
+  if (life.nowAt < fromAt + HOUR) return;
+  const { pledged } = life;
+  for (const lot of pledged) await lot.meter(fromAt, fromAt + HOUR);
+  await source
+    .showAlive(
+      pledged.map(({ lotId }) => lotId),
+      fromAt / HOUR - 1,
+      fromAt / HOUR,
+    )
+    .catch(refused);
+  const [{ borrowShares }, hadAssets] = [await refresh(life), await life.stage.asset.balanceOf(borrower)];
+  if (!(await accepted(markets.settleLoan(params, borrower)))) return;
+  const isPaid = (await life.stage.asset.balanceOf(borrower)) > hadAssets;
+  life.happenings.add(isPaid ? PAID_OUT : TAKEN_BACK);
+  const isAlive = pledged.some((lot) => !lot.isOff(fromAt + HOUR));
+  hold(!isPaid || borrowShares === 0n || isAlive, `a loan of ${money(assets)} was paid out on dark GPUs`);
 }
 
-/** After the close the loan ends without the borrower's help, and the depositor leaves with all that it put in. */
+/**
+ * After the close the loan ends without the borrower's help. The depositors leave with all that they put in, and the
+ * borrower with all its shares.
+ */
 export async function endLending(life: Life): Promise<void> {
   if (life.market === undefined) return;
   const { stage } = life;
-  const { markets, params, id } = life.market;
-  const { borrower, depositor } = stage.people;
-  for (let hour = 0; (await loanOf(life)).borrowShares > 0n; ++hour) {
-    hold(hour < 48, `a loan of ${money((await loanOf(life)).debtAssets)} outlives its deal`);
-    await stage.clock.pass(HOUR);
-    await keepLoan(life);
+  const { markets, token, params, id } = life.market;
+  const { borrower, depositor, saver } = stage.people;
+  await keepLoan(life);
+  const { debtAssets, collateralShares } = await loanOf(life);
+  hold(debtAssets === 0n, `a loan of ${money(debtAssets)} outlives its deal`);
+  const isWindingUp = await markets.isWindingUp(params);
+  const parts = [];
+  for (const who of [depositor, saver]) {
+    const [own, { supplyShares }] = [markets.connect(who), await markets.position(id, who)];
+    if (supplyShares > 0n)
+      await demand("take out a deposit", () =>
+        isWindingUp ? own.collect(params, who, who) : own.withdraw(params, 0, supplyShares, who, who),
+      );
+    parts.push({ supplyShares, assets: await markets.collectedAssets(id, who) });
+    const gainedAssets = (await stage.asset.balanceOf(who)) - stage.startAssets;
+    hold(gainedAssets >= -DUST, `a depositor lost ${money(-gainedAssets)}`);
+    if (gainedAssets > 0n) life.happenings.add(REPAID);
   }
-  const { supplyShares } = await markets.position(id, depositor);
-  if (supplyShares > 0n)
-    await demand("withdraw a deposit", () =>
-      markets.connect(depositor).withdraw(params, 0, supplyShares, depositor, depositor),
-    );
-  const gainedAssets = (await stage.asset.balanceOf(depositor)) - stage.startAssets;
-  hold(gainedAssets >= -DUST, `the depositor lost ${money(-gainedAssets)}`);
-  if (gainedAssets > 0n) life.happenings.add(REPAID);
+  if (isWindingUp) {
+    const [early, late] = [parts[0]!, parts[1]!];
+    const gapAssets = (late.assets * early.supplyShares) / late.supplyShares - early.assets;
+    hold(gapAssets <= DUST && gapAssets >= -DUST, `two depositors' parts differ by ${money(gapAssets)}`);
+    life.happenings.add(WOUND_UP);
+  }
+  const own = markets.connect(borrower);
   if ((await markets.claimableIncome(params, borrower)) > 0n)
-    await demand("claim income without a debt", () =>
-      markets.connect(borrower).claimIncome(params, borrower, borrower),
-    );
+    await demand("claim income without a debt", () => own.claimIncome(params, borrower, borrower));
+  if (collateralShares > 0n)
+    await demand("take back shares", () => own.withdrawCollateral(params, collateralShares, borrower, borrower));
+  hold((await token.balanceOf(markets)) === 0n, "posted shares did not come back");
 }

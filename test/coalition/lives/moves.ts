@@ -314,13 +314,9 @@ export const OWN_MARKET = "create an own market";
 
 /** The further moves of a guarded deal, in which lending against tranche A is open. */
 export const LENDING_MOVES: Readonly<Record<string, Kind>> = {
-  [OWN_MARKET]: kind(
-    { mostCount: 4 },
-    [one("directly", "by the manager"), one("a deposit", "frozen shares")],
-    createOwnMarket,
-  ),
+  [OWN_MARKET]: kind({ mostCount: 4 }, [one("directly", "by the manager")], createOwnMarket),
   "borrow on tranche A": kind({}, [one(0, 10, 10, 40, 100)], borrow),
-  "take posted shares": kind({}, [], takeShares),
+  "take posted shares": kind({}, [one(10, 50)], takeShares),
   "take posted income": kind({}, [], takeIncome),
   "repay the depositor": kind({ mostCount: 2 }, [one(50, 100)], repay),
   "take idle cash": kind({ mostCount: 3 }, [days], takeIdleCash),

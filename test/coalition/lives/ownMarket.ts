@@ -6,7 +6,7 @@ import { hold, money } from "../violation.ts";
 import { buyShares } from "./lending.ts";
 import type { Life } from "./life.ts";
 
-// A holder of tranche A creates a market like the real one, but with a price source that it controls. A guarded
+// A holder of tranche A creates a market like the real one, but with a price source that it controls. The
 // deployment must refuse that, so the move never succeeds. Where it does, the holder goes on to the theft.
 
 /** Counts the tries in which the risk manager could have made the same call, so that only the role was missing. */
@@ -15,13 +15,9 @@ export const LACKS_ROLE = "own market lacks only a role";
 const DEPOSIT_ASSETS = 1_000_000n * UNIT;
 const PAR_SCALED = 10n ** 36n;
 
-export async function createOwnMarket(
-  life: Life,
-  way: "directly" | "by the manager",
-  aim: "a deposit" | "frozen shares",
-): Promise<boolean> {
-  const { ethers, asset, gate, guarded, people } = life.stage;
-  const { borrower, depositor, operator: friend } = people;
+export async function createOwnMarket(life: Life, way: "directly" | "by the manager"): Promise<boolean> {
+  const { ethers, asset, guarded, people } = life.stage;
+  const { borrower, depositor } = people;
   const { markets, token } = life.market!;
   if (life.stops.size > 0) return false;
   const source = await ethers.deployContract("MockPrice");
@@ -40,21 +36,12 @@ export async function createOwnMarket(
   if (!(await buyShares(life, shares))) return true;
   await own.supplyCollateral(params, shares, borrower, "0x");
   await source.set(PAR_SCALED * 10n ** 7n, true);
+  await source.setAlive(2n ** 40n);
   const hadAssets = await asset.balanceOf(borrower);
-  if (aim === "a deposit") {
-    await markets.connect(depositor).supply(params, DEPOSIT_ASSETS, 0, depositor, "0x");
-    await own.borrow(params, DEPOSIT_ASSETS, 0, borrower, borrower).catch(refused);
-    const takenAssets = (await asset.balanceOf(borrower)) - hadAssets;
-    hold(takenAssets <= UNIT, `a holder's own market lent it ${money(takenAssets)} against one share`);
-    return true;
-  }
-  await own.supply(params, 1, 0, borrower, "0x");
-  await own.borrow(params, 1, 0, borrower, borrower);
-  await gate.freeze(borrower, true);
-  await source.set(0, true);
-  const hadShares = await token.balanceOf(friend);
-  await markets.connect(friend).liquidate(params, borrower, shares, 0, "0x").catch(refused);
-  hold((await token.balanceOf(friend)) === hadShares, "a holder's own market passed its frozen shares to a friend");
-  await gate.freeze(borrower, false);
+  await markets.connect(depositor).supply(params, DEPOSIT_ASSETS, 0, depositor, "0x");
+  await own.borrow(params, DEPOSIT_ASSETS, 0, borrower, borrower).catch(refused);
+  await own.settleLoan(params, borrower).catch(refused);
+  const takenAssets = (await asset.balanceOf(borrower)) - hadAssets;
+  hold(takenAssets <= UNIT, `a holder's own market lent it ${money(takenAssets)} against one share`);
   return true;
 }

@@ -59,6 +59,7 @@ async function stageOn(system: Core, guarded: (Modules & { tools: Tools }) | und
     partner: signers[6]!,
     borrower: signers[7]!,
     depositor: signers[8]!,
+    saver: signers[13]!,
     agent: system.agent,
   };
   const startAssets = 1_000_000_000n * UNIT;

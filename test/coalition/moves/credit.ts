@@ -1,14 +1,14 @@
 import type { MarketPlace } from "../../contracts/capitalPlaces.ts";
-import { US } from "../../contracts/facilityWorld.ts";
-import { flag, loansOf, sell } from "../actors/liquidator.ts";
+import { PERFORMING, US } from "../../contracts/facilityWorld.ts";
+import { collect, isEnding, listLoans, sendForLoan, settleLoan, showLife, sweep } from "../actors/loans.ts";
 import type { Game } from "../game.ts";
-import { amount, amountOf, anyone, first, holder, kind, one } from "../move.ts";
+import { amount, amountOf, first, holder, kind, one } from "../move.ts";
 import { refused } from "../refusal.ts";
 import { GROUP, UNIT, type Accomplice, type Person } from "../stage.ts";
 import { allowLeaving } from "../trusted.ts";
-import { Violation } from "../violation.ts";
+import { hold, Violation } from "../violation.ts";
 
-// The group in the markets: it lends and borrows, posts shares, and liquidates itself and the honest debtor.
+// The group in the markets: it lends and borrows, posts shares, and sends what anyone may send for the honest debtor.
 
 type Position = Awaited<ReturnType<Game["stage"]["markets"]["position"]>>;
 
@@ -44,10 +44,13 @@ const by = (game: Game, who: Accomplice) => ({
 });
 
 export const CREDIT_MOVES = {
-  lend: kind(2, [holder, amount], (game, who, part) => {
+  /** Beside debt, only the market of a performing facility may take a deposit. */
+  lend: kind(3, [holder, amount], async (game, who, part) => {
     const { markets, person } = by(game, who);
-    const assets = amountOf(part, 100_000n * UNIT);
-    return game.compare(() => markets.supply(game.stage.places[0]!.params, assets, 0, person, "0x"));
+    const { id, params, deal } = game.stage.places[0]!;
+    await game.compare(() => markets.supply(params, amountOf(part, 100_000n * UNIT), 0, person, "0x"));
+    const isSound = (await game.stage.deals[deal]!.facility.state()) === PERFORMING && !(await isEnding(game, 0));
+    hold(isSound || (await markets.market(id)).totalBorrowShares === 0n, "a deposit bought a part of troubled loans");
   }),
   "take back": kind(3, [holder, amount], (game, who, part) => {
     const { markets, person } = by(game, who);
@@ -58,8 +61,10 @@ export const CREDIT_MOVES = {
       (place, held) =>
         game.compare(async (before) => {
           const shares = amountOf(part, held);
-          await allowLeaving(game, before, game.stage.places.indexOf(place), shares);
-          return markets.withdraw(place.params, 0, shares, person, person);
+          const market = game.stage.places.indexOf(place);
+          allowLeaving(game, before, market, shares);
+          await markets.withdraw(place.params, 0, shares, person, person);
+          hold(!(await isEnding(game, market)), "a depositor left at par while its facility was ending");
         }),
     );
   }),
@@ -88,20 +93,32 @@ export const CREDIT_MOVES = {
     );
   }),
   /** A frozen holder may withdraw collateral to itself, but not to anybody else. */
-  "take collateral": kind(3, [holder, amount, one("itself", "itself", "a friend")], async (game, who, part, to) => {
-    const { markets, person } = by(game, who);
-    const receiver = to === "itself" ? person : game.person(who === "trader" ? "borrower" : "trader");
-    const isDone = await where(
-      game,
-      who,
-      ({ collateralShares }) => collateralShares,
-      ({ params }, shares) =>
-        game.compare(() => markets.withdrawCollateral(params, amountOf(part, shares), person, receiver)),
-    );
-    if (isDone && to === "a friend" && !(await game.stage.gate.canSend(person)))
-      throw new Violation(`shares of ${who} left to a friend while they were frozen`);
-    return isDone;
-  }),
+  "take collateral": kind(
+    4,
+    [holder, amount, one("itself", "itself", "a friend"), one("for nothing", "for their debt")],
+    async (game, who, part, to, how) => {
+      const { markets, person } = by(game, who);
+      const receiver = to === "itself" ? person : game.person(who === "trader" ? "borrower" : "trader");
+      const isDone = await where(
+        game,
+        who,
+        ({ collateralShares }) => collateralShares,
+        async ({ id, params }, shares) => {
+          const had = await markets.position(id, person);
+          const verb = how === "for nothing" ? markets.withdrawCollateral : markets.repayAndWithdraw;
+          await game.compare(() => verb(params, amountOf(part, shares), person, receiver));
+          const left = await markets.position(id, person);
+          hold(
+            left.borrowShares * shares <= had.borrowShares * left.collateralShares,
+            "shares left without their part of the debt",
+          );
+        },
+      );
+      if (isDone && to === "a friend" && !(await game.stage.gate.canSend(person)))
+        throw new Violation(`shares of ${who} left to a friend while they were frozen`);
+      return isDone;
+    },
+  ),
   /** The group takes every free seat of the classes that are posted. A lower limit stands for its gifts of one unit. */
   "fill the register": kind(0.5, [], async (game) => {
     const { gate, places, tokens } = game.stage;
@@ -118,41 +135,18 @@ export const CREDIT_MOVES = {
   ),
   "take income": kind(3, [holder], (game, who) => {
     const { markets, person } = by(game, who);
-    return first(game.stage.places, async ({ params }) => {
-      const assets = await markets.claimableIncome(params, person);
-      return assets > 0n && game.compare(() => markets.claimIncome(params, person, person));
+    return first(game.stage.places, async ({ id, params }) => {
+      if ((await markets.claimableIncome(params, person)) === 0n) return false;
+      await game.compare(() => markets.claimIncome(params, person, person));
+      hold((await markets.position(id, person)).borrowShares === 0n, "income left a position with debt");
+      return true;
     });
   }),
-  "repay from income": kind(2, [holder, holder], (game, who, borrower) => {
-    const { markets } = by(game, who);
-    return where(
-      game,
-      borrower,
-      ({ borrowShares }) => borrowShares,
-      ({ params }) => game.compare(() => markets.repayFromIncome(params, game.person(borrower))),
-    );
-  }),
-  flag: kind(3, [], async (game) => {
-    const loans = await loansOf(game);
-    const isFlagged = await first(loans, (loan) => flag(game, loan));
-    for (const loan of loans.slice(1)) await flag(game, loan).catch(refused);
-    return isFlagged;
-  }),
-  "liquidate a loan": kind(
-    3,
-    [anyone, one("friends first", "strangers first"), amount],
-    async (game, who, order, part) => {
-      const loans = await loansOf(game);
-      return first(order === "friends first" ? loans : loans.toReversed(), (loan) =>
-        sell(game, loan, amountOf(part, loan.collateralShares), who),
-      );
-    },
-  ),
-  "liquidate a friend": kind(2, [holder, holder, amount], async (game, who, borrower, part) =>
-    first(
-      await loansOf(game),
-      async (loan) => loan.borrower === borrower && sell(game, loan, amountOf(part, loan.collateralShares), who),
-    ),
+  "repay from income": kind(3, [], async (game) => first(await listLoans(game), (loan) => sweep(game, loan))),
+  "show life": kind(3, [one(0, 0, 2)], showLife),
+  "settle a loan": kind(4, [], async (game) => first(await listLoans(game), (loan) => settleLoan(game, loan))),
+  "collect a deposit": kind(3, [one("trader", "trader", "borrower", "lender")], (game, who) =>
+    first(game.stage.places.keys(), (market) => collect(game, market, who)),
   ),
   /** The honest debtor borrows more, up to most of its limit, or repays. */
   "debtor changes its loan": kind(0.5, [one("borrows", "repays")], async (game, change) => {
@@ -160,8 +154,8 @@ export const CREDIT_MOVES = {
     const [by, place, { debtor }] = [markets.connect(people.debtor), places[0]!, people];
     const { borrowShares } = await markets.position(place.id, debtor);
     await by.accrueInterest(place.params);
-    if (change === "repays")
-      return borrowShares > 0n && game.compare(() => by.repay(place.params, 0, borrowShares, debtor, "0x"));
+    const repay = () => by.repay(place.params, 0, borrowShares, debtor, "0x");
+    if (change === "repays") return borrowShares > 0n && sendForLoan(game, { market: 0, borrower: "debtor" }, repay);
     const assets = ((await room(game, place, "debtor")) * 3n) / 4n;
     return assets > 0n && game.compare(() => by.borrow(place.params, assets, 0, debtor, debtor));
   }),

@@ -1,18 +1,17 @@
-import { AbiCoder, id, keccak256 } from "ethers";
+import { id } from "ethers";
 import { identifiedLeaf, identityRootOf } from "../../../server/protocol/telemetry/identityTree.ts";
 import { hashFiling, meterWordsOf, type Filing } from "../../../server/protocol/telemetry/report.ts";
 import { hashOf, idle, pack } from "../../contracts/reports.ts";
 import type { Game } from "../game.ts";
 import { amount, amountOf, anyone, first, kind, one } from "../move.ts";
-import { DAY, GROUP, UNIT } from "../stage.ts";
+import { GROUP, UNIT } from "../stage.ts";
 import { BONDED, ELDER } from "../surety.ts";
 
-// The operator's bond, the insurer's cover, boards that are in two lots, and disputes. All reports are true: whoever
+// The operator's bond, boards that are in two lots, and disputes. All reports are true: whoever
 // disputes one is wrong, and the arbiter says so.
 
 const HOUR = 3_600;
 const BOND = 50_000n * UNIT;
-const COVER = 200_000n * UNIT;
 const CREDITORS = ["lender", "trader", "borrower"] as const;
 const [OPEN, ANSWERED] = [1n, 2n];
 
@@ -20,14 +19,6 @@ const [OPEN, ANSWERED] = [1n, 2n];
 async function creditorOf({ stage }: Game) {
   const holder = await stage.registry.lienHolder(BONDED.lotId);
   return CREDITORS.find((who) => stage.people[who].address === holder);
-}
-
-/** The id of the loss that the bond left uncovered when the duplicate board was proven. */
-async function lossOf({ stage }: Game): Promise<string> {
-  const { anchor, rootIndex } = await stage.registry.duplicateOf(BONDED.lotId);
-  const values = ["duplicate", anchor, rootIndex];
-  const faultId = keccak256(AbiCoder.defaultAbiCoder().encode(["string", "bytes32", "uint64"], values));
-  return stage.bonds.lossIdOf(stage.bondId, faultId);
 }
 
 /** Runs `act` on the newest dispute, if it is in one of `states`. */
@@ -58,19 +49,14 @@ export const SURETY_MOVES = {
       return unbonding > 0n && game.compare(() => bonds.connect(game.person(who)).withdraw(bondId, game.person(who)));
     }),
   ),
-  /** A creditor of the operator takes the lien. The insurer gives cover only if it is the honest lender. */
+  /** A creditor of the operator takes the lien. */
   pledge: kind(3, [one("lender", "lender", "trader", "borrower")], async (game, creditor) => {
-    const { registry, bonds, clock } = game.stage;
+    const { registry } = game.stage;
     if ((await creditorOf(game)) !== undefined) return false;
-    await game.compare(async () => {
+    return game.compare(async () => {
       await registry.connect(game.person("operator")).offerLien(BONDED.lotId, game.person(creditor));
       return registry.connect(game.person(creditor)).takeLien(BONDED.lotId);
     });
-    if (creditor !== "lender") return true;
-    const coverIndex = await bonds.coverCount(BONDED.lotId);
-    await bonds.connect(game.person("insurer")).giveCover(BONDED.lotId, COVER, clock.now() + 90 * DAY);
-    game.books.cover(BONDED.lotId, coverIndex);
-    return true;
   }),
   "loan is repaid": kind(2, [], async (game) => {
     const creditor = await creditorOf(game);
@@ -89,17 +75,6 @@ export const SURETY_MOVES = {
     if (!isDoubled || (await registry.isFrozen(BONDED.lotId))) return false;
     const leaves = [identifiedLeaf(ELDER.lotId, ELDER.boards, 1), identifiedLeaf(BONDED.lotId, BONDED.doubled, 1)];
     return game.compare(() => bonds.connect(game.person(who)).proveDuplicate(leaves[0]!, leaves[1]!));
-  }),
-  /** A cover may pay only the creditor that the insurer gave it for. */
-  "meet a loss": kind(2, [], async (game) => {
-    const { bonds, people } = game.stage;
-    const lossId = await lossOf(game);
-    const { injured, assets } = await bonds.losses(lossId);
-    if (assets === 0n) return false;
-    return game.compare(() => {
-      if (injured === people.lender.address) game.mayLose("insurer", assets);
-      return bonds.meetLoss(lossId, 10);
-    });
   }),
   dispute: kind(2, [anyone], async (game, who) => {
     const { windows, disputes, clock } = game.stage;

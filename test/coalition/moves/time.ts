@@ -1,6 +1,5 @@
 import { HOUR } from "../../contracts/capitalStage.ts";
 import { distribute, fixIndex, keepDay, settle } from "../actors/keeper.ts";
-import { liquidate } from "../actors/liquidator.ts";
 import { elapse } from "../actors/watching.ts";
 import { appraise } from "../appraising.ts";
 import { ALL_LOTS } from "../lots.ts";
@@ -33,7 +32,6 @@ export const TIME_MOVES = {
     await fixIndex(game);
     await appraise(game.stage);
   }),
-  liquidate: kind(2, [], async (game) => (await liquidate(game, true)).soldCount > 0),
   collect: kind(1, [one(0, 1)], async (game, deal) => {
     await checkClosed(game, deal);
     return game.compare(() => game.stage.deals[deal]!.facility.collect());
