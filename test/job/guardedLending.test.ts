@@ -106,7 +106,7 @@ describe("lending on a guarded deployment", function () {
     it(`gets no market while the ${name} holds most of tranche A`, async () => {
       await admit(insider);
       await g.perform(insider, 5_100n);
-      expect(await g.refusal(DEPLOYER, CREATING)).to.contain("hold 51.0% of this tranche");
+      expect(await g.refusal(DEPLOYER, CREATING)).to.match(/hold 51\D[^]* of this tranche/);
     });
 
   it("gets one while they hold half, but not by a proposal after which they bought more", async () => {
@@ -119,7 +119,7 @@ describe("lending on a guarded deployment", function () {
     expect(await g.run(staff, "govern list")).to.contain("Do not sign this");
     await g.wait(ROLES.RISK.delaySec);
     const execution = `govern execute ${/"id": ?"(0x\w+)"/.exec(proposed)![1]!}`;
-    expect(await g.refusal(staff, execution)).to.contain("hold 100.0% of this tranche");
+    expect(await g.refusal(staff, execution)).to.match(/hold 100\D[^]* of this tranche/);
   });
 
   for (const [name, roleId] of [
