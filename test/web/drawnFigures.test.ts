@@ -22,8 +22,6 @@ import { MeterRow, RestCells } from "/web/pages/audit/record/cells.tsx";
 import { Downtime } from "/web/pages/audit/record/Downtime.tsx";
 import { GpuRows } from "/web/pages/audit/record/GpuRows.tsx";
 import { CallPricesPart } from "/web/pages/facility/CallPricesPart.tsx";
-import { LendPart } from "/web/pages/markets/LendPart.tsx";
-import { useMarketFormatter } from "/web/pages/markets/marketFormatter.tsx";
 import { Answers } from "/web/pages/portfolio/Answers.tsx";
 import { Attention } from "/web/pages/portfolio/Attention.tsx";
 import { PositionsTable } from "/web/pages/portfolio/PositionsTable.tsx";
@@ -32,7 +30,6 @@ const parts = {
   answers: (props) => h(Answers, { ...props, coming: useComing(props.books) }),
   attention: Attention,
   positions: PositionsTable,
-  lend: (props) => h(LendPart, { ...props, formatter: useMarketFormatter("usd", "A") }),
   callPrices: CallPricesPart,
   record: RecordAnswers,
   hosts: Downtime,
@@ -75,16 +72,19 @@ describe("the figures that a page draws", function () {
     const counts = { shares: usd(400), postedShares: usd(600), frozenShares: "0", unlockAt: null };
     const worth = { costAssets: usd(1_000), valueAssets: usd(990), valueState: "Usable", exitPriceWad: wad(99) };
     const position = { ...held, ...counts, ...worth, claimableAssets: usd(10), ...changes["position"] };
-    const debt = { borrowAssets: usd(200), borrowRateBps: 700, collateralShares: usd(600), healthWad: wad(150) };
+    const debt = { borrowAssets: usd(200), borrowRateBps: 700, collateralShares: usd(600), heldAssets: "0" };
     const loan = {
       ...coin,
       ...debt,
       marketId: "m",
       symbol: "A",
       supplyAssets: usd(50),
+      cashAssets: usd(20),
+      collectedAssets: "0",
       incomeAssets: "0",
       ...changes["loan"],
     };
+    const { countedDebtAssets } = Object.assign(loan, { countedDebtAssets: loan.borrowAssets, ...changes["counted"] });
     const inVault = {
       shares: `70${"0".repeat(12)}`,
       queuedShares: `10${"0".repeat(12)}`,
@@ -96,10 +96,11 @@ describe("the figures that a page draws", function () {
       classAssets: usd(990),
       vaultAssets: usd(100),
       lentAssets: usd(50),
+      heldAssets: loan.heldAssets,
       claimableAssets: usd(10),
       cashAssets: usd(7),
     };
-    const owed = { debtAssets: loan.borrowAssets, facilityDebtAssets: "0", marketInterestAssets: usd(-3) };
+    const owed = { debtAssets: countedDebtAssets, facilityDebtAssets: "0", marketInterestAssets: usd(-3) };
     const of = { ...coin, ...owned, ...owed, ...changes["wealth"] };
     const portfolio = {
       asOfAt: String(NOW),
@@ -117,6 +118,7 @@ describe("the figures that a page draws", function () {
       name: "One",
       state: "Performing",
       arrears: null,
+      breaches: [],
       unwoundAt: null,
       classes,
     };
@@ -129,7 +131,10 @@ describe("the figures that a page draws", function () {
     const books = {
       portfolio,
       facilities: changes["facility"] === null ? [] : [{ ...facility, ...changes["facility"] }],
-      markets: [market],
+      markets: [{ ...market, ...changes["market"] }],
+      marketPositions: [
+        { marketId: "m", course: { repaidAt: inDays(100) }, outlook: { repaidAt: inDays(200) }, ...changes["own"] },
+      ],
     };
     const pay = (dayCount: number) => ({
       dueAt: inDays(dayCount),
@@ -158,6 +163,7 @@ describe("the figures that a page draws", function () {
       marketId: "n",
       supplyAssets: usd(100),
       borrowAssets: "0",
+      countedDebtAssets: "0",
       collateralShares: "0",
     };
     const books = { ...props.books, portfolio: { ...portfolio, vault: null, loans: [lent, ...portfolio.loans] } };
@@ -207,7 +213,7 @@ describe("the figures that a page draws", function () {
       "add up the earnings, and leave out a part that is zero",
       {},
       "| +31.00 so far | After loan interest. Repaid principal is not income. A yearly rate appears",
-      "| Interest from tranches | 40.00 | Fall in value | −6.00 | Loan interest, less lending income | −3.00 |",
+      "| Interest from tranches | 40.00 | Fall in value | −6.00 | Loan interest and lending losses, less income | −3.00 |",
     );
     check(
       "show a loss as one",
@@ -227,7 +233,7 @@ describe("the figures that a page draws", function () {
     check(
       "have the account's part of the next payment and of a year, and the cost of its loan",
       {},
-      "| 100.00 on Jan 31, if the rent is paid | The next 12 months bring 200.00. At today's rate, your loan costs about 14.00 a year.",
+      "| 100.00 on Jan 31, if the rent is paid | The next 12 months bring 200.00. Those of pledged shares repay your loan first. At today's rate, your loan costs about 14.00 a year.",
       "| Interest | 10.00 | Principal repaid | 90.00 | Payments left | 3 |",
     );
     check(
@@ -260,8 +266,33 @@ describe("the figures that a page draws", function () {
       "| 1,000 shares (A), 600 pledged | 1,000.00 | 990.00 | 0.9900 a share | 10.00% | −20.0% | −198 | Money lent",
       "| 100.00 | 8.00% | −10.0% | −10.00 | Withdraw |",
       "| 50.00 | 4.00% | 0.0% | Withdraw | Ready to claim | 10.00 | Your loan | Against",
-      "Loan to value 33.4%, limit 50% | −200.00 | costs 7.00% |",
+      "repay it by Apr 2027. | −200.00 | costs 7.00% |",
+      "You can take 20.00 now. The rest is expected by Jul 2027. | 50.00 |",
     );
+    check(
+      "say what is not known of a loan and a deposit",
+      { own: { course: null, outlook: null }, loan: { supplyAssets: null }, wealth: { lentAssets: null } },
+      "When it will be repaid is not known.",
+      "When the rest comes is not known. | not known |",
+      "| Net value, with cash | not known |",
+    );
+    check(
+      "count held money as owned, but not as cash",
+      { loan: { heldAssets: usd(200) } },
+      "| Held money of loans | Borrowed, and not paid out yet | 200.00 |",
+      "| Cash in your wallet | 7.00 | Net value, with cash | 1,157.00 |",
+    );
+    check(
+      "count no debt beyond the shares",
+      { counted: { countedDebtAssets: usd(30) } },
+      "You owe 200.00, but the market can claim no more than the shares bring. | −30.00 |",
+    );
+    check(
+      "have no rate in a wind-up, and keep a deposit that has collected all",
+      { loan: { isWindingUp: true, supplyAssets: "0", cashAssets: "0", collectedAssets: usd(35) } },
+      "35.00 collected, 0.00 to collect now. | 0.00 | — | Collect |",
+    );
+    check("promise nothing for an older loan", { market: { isOlder: true } }, "can still liquidate", "!repay it by");
     check(
       "have the yield and the loss of the account's own money",
       {},
@@ -289,8 +320,7 @@ describe("the figures that a page draws", function () {
     );
     check(
       "have no percentages without own money",
-      { loan: { borrowAssets: usd(1_140), healthWad: wad(99) } },
-      "| Can be liquidated |",
+      { loan: { borrowAssets: usd(1_140) } },
       "no own money to measure a yield on. | 10.00 | — | — | −208 |",
     );
     check(
@@ -315,7 +345,7 @@ describe("the figures that a page draws", function () {
     );
     checkOlder(
       "show each holding's money, with that of pledged shares",
-      { apart: {}, loan: { incomeAssets: usd(4) }, vault: { claimableAssets: usd(3) } },
+      { apart: {}, loan: { incomeAssets: usd(4), borrowAssets: "0" }, vault: { claimableAssets: usd(3) } },
       "600 pledged, 14.00 to claim |",
       "in the queue, 3.00 to claim",
     );
@@ -332,30 +362,24 @@ describe("the figures that a page draws", function () {
     );
     check("have no claim if all of it waits there", { vault: { claimableAssets: usd(10) } }, "!Claim all");
     check(
-      "offer to repay a calm loan with it",
+      "offer the payments of shares with a loan only for that loan",
       { loan: { incomeAssets: usd(4) } },
-      "4.00 of it comes from the pledged",
-      `| ${REPAY} | Claim all |`,
+      "| 4.00 of payments waits to repay your loan |",
+      `| ${REPAY} | 6.00 is ready to claim |`,
     );
     check(
-      "say how near a loan is to its limit, and what its payments would do",
-      { loan: { borrowAssets: usd(250), healthWad: wad(120), incomeAssets: usd(10) } },
-      `falls by 16.6%. | 41.7% loan to value | 38%: suggested | 50%: limit | ${REPAY} | 10.00 brings it to 40.0% |`,
-      "instead. | Claim all |",
+      "say what held money waits for",
+      { loan: { heldAssets: usd(200) }, own: { held: { state: "Paused", untilAt: inDays(5) } } },
+      "| 200.00 of your loan is held, and not in your wallet yet | It waits, because the guardian has paused",
+      "not paid out by Jan 6, 2027",
     );
+    const WIND_UP = { loan: { isWindingUp: true, collectedAssets: usd(5) } };
     check(
-      "say if they repay it",
-      { loan: { incomeAssets: usd(201), healthWad: wad(99) } },
-      "It is beyond its limit",
-      "They repay it in full",
+      "have the three amounts of a wind-up",
+      { ...WIND_UP, own: { outlook: { expectedAssets: usd(12) } } },
+      "You have collected 5.00, and can collect 20.00 now. A further 12.00 is expected. | Collect |",
     );
-    check(
-      "give no distance without a price",
-      { loan: { healthWad: null } },
-      "may be beyond its limit",
-      "Repay the loan",
-      "!loan to value",
-    );
+    check("expect nothing that is not known", { ...WIND_UP, own: { outlook: null } }, "will come is not known");
     check("name the arrears", IN_ARREARS, "One: In arrears", "behind by 80.00 in all, since Dec 27, 2026");
     check(
       "name frozen shares and the day of an old price",
@@ -385,22 +409,6 @@ describe("the figures that a page draws", function () {
           .html(portal.make(name, props), "en", answers)
           .matchAll(/class="[^"]*\b(?:bad|loss)\b[^"]*">(.*?)<\//g),
       ].map(([, html]) => readText(html!));
-
-    it("have a lender's loss, also an unknown one, but not a loss of zero", () => {
-      const loans = { totalBorrowAssets: "0", totalBorrowShares: "0", totalCollateralShares: "0" };
-      const deposits = { totalSupplyAssets: usd(100), totalSupplyShares: usd(100), supplyRateBps: 400 };
-      const terms = { priceScaled: String(PRICE_SCALE), fullBonusWad: "0", params: { lltv: wad(50) } };
-      const market = { ...loans, ...deposits, ...terms, id: "m", facility: null, isInDeployment: true };
-      const prices = { defaultPrice: 0n, soldPrice: 0n, debtPrice: 0n, loanCount: 0, atLimitBps: 0 };
-      const findFirstRed = (loss: object | null) =>
-        listRed("lend", {
-          props: { market },
-          answers: [[["scenario", "lenders' loss", "m", "0", "0", false], loss]],
-        })[0];
-      expect(findFirstRed({ ...prices, lostAssets: 5_000_000n })).to.equal("−5.0%");
-      expect(findFirstRed(null)).to.equal("not known");
-      expect(findFirstRed({ ...prices, lostAssets: 0n })).to.equal("up to");
-    });
 
     it("have no loss of zero in the portfolio", () => {
       expect(listRed("positions", describeLender({}))).to.deep.equal(["−20.0%", "−10.0%", "−22.1%"]);

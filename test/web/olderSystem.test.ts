@@ -1,6 +1,6 @@
 import { expect } from "chai";
 
-import { PRICE_SCALE } from "../../server/model/market.ts";
+import { NO_POSITION, PRICE_SCALE } from "../../server/model/market.ts";
 import { buildPortal, readText, type Drawing, type KeptAnswers } from "./rendering.ts";
 
 // An older deployment takes no new business. Each part is drawn for both kinds of deployment.
@@ -31,7 +31,6 @@ const MARKET = {
   symbol: "A",
   facility: null,
   isInDeployment: true,
-  takesBids: true,
   params: {
     loanToken: ADDRESS,
     collateralToken: ADDRESS,
@@ -40,7 +39,10 @@ const MARKET = {
     lltv: String(5n * 10n ** 17n),
   },
   priceScaled: String(PRICE_SCALE),
-  fullBonusWad: "0",
+  sharePriceScaled: String(PRICE_SCALE),
+  cashAssets: "900000000",
+  worthAssets: "1000000000",
+  backedAssets: "100000000",
   totalSupplyAssets: "1000000000",
   totalSupplyShares: "1000000000000000",
   totalBorrowAssets: "100000000",
@@ -92,19 +94,27 @@ describe("the portal of an older deployment", function () {
   });
 
   it("opens a market at the repayment, and offers neither a loan nor a deposit", () => {
-    const { older, newer } = readBoth("market", { market: MARKET });
+    const [older, newer] = [true, false].map((isOlder) =>
+      readText(draw("market", { market: { ...MARKET, isOlder } }, isOlder)),
+    );
     expect(newer).to.contain("Borrow against your shares").and.contain("You borrow");
     expect(older)
       .to.contain("You repay")
       .and.contain("Withdraw")
       .and.not.match(/Borrow against|You borrow|\| Lend \|/);
+    expect(older)
+      .to.contain("strangers can still liquidate")
+      .and.not.match(/never sold|held|same part/);
+    expect(newer).to.contain("never sold").and.not.contain("liquidat");
   });
 
   it("takes more shares only for a debt", () => {
     const findField = (borrowShares: bigint) => {
-      const position = { supplyShares: 0n, borrowShares, collateralShares: 400_000_000n };
-      const own = { position, incomeAssets: 0n, cashAssets: 0n, walletShares: 1_000_000n, flaggedAt: 0n };
-      const fields = draw("pledge", { market: MARKET, own }, true).match(/<input[^>]*inputMode="decimal"[^>]*>/g);
+      const position = { ...NO_POSITION, borrowShares, collateralShares: 400_000_000n };
+      const own = { position, incomeAssets: 0n, cashAssets: 0n, walletShares: 1_000_000n };
+      const fields = draw("pledge", { market: { ...MARKET, isOlder: true }, own }, true).match(
+        /<input[^>]*inputMode="decimal"[^>]*>/g,
+      );
       expect(fields).to.have.length(1);
       return fields![0];
     };

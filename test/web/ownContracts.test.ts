@@ -3,9 +3,8 @@ import { expect } from "chai";
 import type { Call } from "../../server/actions/action.ts";
 import { BID, BUY } from "../../server/actions/compute/buying.ts";
 import { RESELL } from "../../server/actions/compute/holding.ts";
-import { bidForCollateral } from "../../server/actions/lending/liquidation.ts";
 import { lenderOf } from "../../server/actions/operator/lenders.ts";
-import { movesPlan } from "../../server/actions/lending/markets.ts";
+import { movesPlan } from "../../server/actions/lending/loans.ts";
 import { demandClass, demandOwnContracts } from "../../server/actions/ownContracts.ts";
 import { rightIdOf } from "../../server/protocol/compute/rights.ts";
 import { INTERFACES } from "../../server/protocol/contracts.ts";
@@ -102,14 +101,6 @@ describe("portal: addresses that the API names", () => {
     const params = { ...MARKET.params, oracle: at("stranger") };
     casesOf(USUAL, ({ context }) => movesPlan(context, { id: MARKET.id, params }, [{ verb: "borrow", asked: 1n }]))(
       "refuses a known id with other parameters",
-      {},
-      "Invest_UnknownMarket",
-    );
-
-    const bid = { borrower: at("stranger"), shares: "all", limitPrice: 1n } as const;
-    const market = { id: marketId(Object.values(params)), params };
-    casesOf(USUAL, ({ context }) => bidForCollateral.plan(context, { ...bid, market }))(
-      "refuses a bid for true shares at a stranger's price",
       {},
       "Invest_UnknownMarket",
     );

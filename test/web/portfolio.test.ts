@@ -16,7 +16,8 @@ import {
   type Payment,
 } from "../../web/pages/portfolio/figures.ts";
 import { findMarket, listTranches, listVaults, type Books } from "../../web/pages/portfolio/holdings.ts";
-import { listTasks, measureLoan } from "../../web/pages/portfolio/tasks.ts";
+import { listTasks } from "../../web/pages/portfolio/tasks.ts";
+import { listDefaultedLots } from "../../web/parts/loans/trouble.ts";
 
 describe("a portfolio's net value", () => {
   it("adds the cash, and is unknown without it or without a price", () => {
@@ -35,8 +36,8 @@ describe("a portfolio's holdings", () => {
     return listTranches(books as unknown as Books).map(({ readyAssets }) => readyAssets);
   };
   const [own, other] = [
-    { marketId: "of t", incomeAssets: "4" },
-    { marketId: "of u", incomeAssets: "50" },
+    { marketId: "of t", incomeAssets: "4", borrowAssets: "0" },
+    { marketId: "of u", incomeAssets: "50", borrowAssets: "0" },
   ];
 
   it("leave out a tranche that is repaid or sold, unless its money waits", () => {
@@ -58,6 +59,7 @@ describe("a portfolio's holdings", () => {
 
   it("add the payments of a tranche's own pledged shares, and find a loan's own market", () => {
     expect(listReady({ claimableAssets: "3" }, [other, own])).to.deep.equal([7n]);
+    expect(listReady({ claimableAssets: "3" }, [{ ...own, borrowAssets: "1" }]), "beside a debt").to.deep.equal([3n]);
     expect(findMarket({ markets } as unknown as Books, own as never)).to.equal(markets[1]);
   });
 
@@ -167,10 +169,15 @@ describe("a portfolio's part in one token", () => {
 });
 
 describe("a portfolio's tasks", () => {
-  const health = (percent: number) => String(BigInt(percent) * 10n ** 16n);
-  const tasks = (changed: { position?: object; facility?: object; loan?: object; wealth?: object }) => {
+  const tasks = (changed: {
+    position?: object;
+    facility?: object;
+    loan?: object;
+    wealth?: object;
+    lotIds?: string[] | null;
+  }) => {
     const held = { shares: "1", postedShares: "0", frozenShares: "0", claimableAssets: "0", valueState: "Usable" };
-    const loan = { marketId: "m", borrowAssets: "1", supplyAssets: "0", incomeAssets: "0", healthWad: health(200) };
+    const loan = { marketId: "m", borrowAssets: "1", supplyAssets: "0", incomeAssets: "0", heldAssets: "0" };
     const books = {
       portfolio: {
         positions: [{ ...held, facility: "f", ...changed.position }],
@@ -178,29 +185,54 @@ describe("a portfolio's tasks", () => {
         vault: null,
         wealth: [{ claimableAssets: "0" }, { claimableAssets: "0", ...changed.wealth }],
       },
-      facilities: [{ address: "f", state: "Performing", arrears: null, unwoundAt: null, ...changed.facility }],
+      facilities: [
+        { address: "f", state: "Performing", arrears: null, breaches: [], unwoundAt: null, ...changed.facility },
+      ],
       markets: [{ id: "m", facility: "f", params: { collateralToken: "t" } }],
     };
-    return listTasks(books as unknown as Books).map((task) => (task.kind === "loan" ? task.state : task.kind));
+    const defaults = new Map(changed.lotIds === undefined ? [] : [["f", changed.lotIds]]);
+    return listTasks(books as unknown as Books, defaults).map((task) =>
+      task.kind === "alarm" ? task.alarm : task.kind,
+    );
   };
 
-  it("have a loan by its distance from the limit, and one without a price", () => {
-    const states = [health(130), health(129), health(109), health(99), "0", null].map((healthWad) =>
-      tasks({ loan: { healthWad } }).join(),
-    );
-    expect(states).to.deep.equal(["", "near", "tight", "over", "over", "unpriced"]);
-    expect(tasks({ loan: { healthWad: null, borrowAssets: "0" } })).to.deep.equal([]);
+  it("have a loan only while its money is held, or payments wait to repay it", () => {
+    const loans = [{}, { heldAssets: "1" }, { incomeAssets: "1" }];
+    expect(loans.map((loan) => tasks({ loan }).join())).to.deep.equal(["", "held", "sweep"]);
   });
 
-  it("have a loan's loan to value only with a price and its market", () => {
-    const market = { params: { lltv: health(50) } } as never;
-    const measure = (healthWad: string | null, of = market) => measureLoan({ healthWad } as never, of);
-    expect([measure(health(125)), measure(null), measureLoan({} as never, undefined)]).to.deep.equal([
-      4_000,
-      null,
-      null,
+  it("tell a depositor of a lessee's default or a breach at once, and say if that is not known", () => {
+    const loan = { supplyAssets: "1" };
+    const signs = [{ lotIds: [] }, { lotIds: ["1"] }, { facility: { breaches: [{}] } }, { lotIds: null }];
+    expect(signs.map((sign) => tasks({ ...sign, loan }).join())).to.deep.equal([
+      "",
+      "defaulted",
+      "breach",
+      "unchecked",
     ]);
-    expect(tasks({ loan: { healthWad: health(100) } }), "at the limit").to.deep.equal(["tight"]);
+    expect(signs.flatMap(tasks), "without a deposit").to.deep.equal([]);
+    expect(tasks({ loan: { ...loan, marketId: "unread" } })).to.deep.equal(["unchecked"]);
+  });
+
+  it("have a wind-up until nothing more can come, also if the deposit's value is not known", () => {
+    const find = (supplyAssets: string | null) => tasks({ loan: { supplyAssets, isWindingUp: true } }).join();
+    expect(["1", null, "0"].map(find)).to.deep.equal(["windUp", "windUp", ""]);
+  });
+
+  it("count a default only in the newest lease of a lot that is still pledged", () => {
+    const lease = (lotId: string, state: "Running" | "Defaulted", isInDefault = false) => ({
+      lotId,
+      state,
+      isInDefault,
+    });
+    const leases = [
+      lease("1", "Defaulted"),
+      lease("2", "Running", true),
+      lease("3", "Defaulted"),
+      lease("4", "Defaulted"),
+    ];
+    const lotIds = ["1", "2", "3", "5"];
+    expect(listDefaultedLots({ lotIds }, [...leases, lease("1", "Running")])).to.deep.equal(["2", "3"]);
   });
 
   it("have no trouble and no old price of a closed facility, or of shares that were sold", () => {
@@ -235,8 +267,9 @@ describe("a portfolio's tasks", () => {
       wealth: { claimableAssets: "1" },
       position: { frozenShares: "1", valueState: "Stale" },
       facility: { arrears: {} },
-      loan: { healthWad: health(120) },
+      loan: { heldAssets: "1", supplyAssets: "1" },
+      lotIds: ["1"],
     };
-    expect(tasks(all)).to.deep.equal(["trouble", "near", "frozen", "price", "claim"]);
+    expect(tasks(all)).to.deep.equal(["defaulted", "trouble", "frozen", "price", "held", "claim"]);
   });
 });

@@ -1,58 +1,64 @@
 import { SegmentedControl } from "@mantine/core";
 import { useState } from "react";
 import { useSearchParams } from "wouter";
-import { MARKET_TITLES, marketPlan } from "../../../server/actions/lending/markets.ts";
-import { lostBpsOf, type LendersLoss } from "../../../server/model/lendersLoss.ts";
-import { liquidAssets, suppliedAssets } from "../../../server/model/market.ts";
-import { min } from "../../../server/protocol/bigints.ts";
+import { planDeposit, planWithdrawal } from "../../../server/actions/lending/deposits.ts";
+import { MARKET_TITLES } from "../../../server/actions/lending/markets.ts";
+import { effectOf, findDepositCash, mostOf, NO_POSITION, suppliedAssets } from "../../../server/model/market.ts";
+import { projectDeposit, type LossScenario, type Outlook } from "../../../server/model/marketOutlook.ts";
 import { planned } from "../../action/planned.tsx";
 import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
 import { Caution } from "../../components/Hint.tsx";
 import { clearing } from "../../components/clearing.ts";
-import { Fact } from "../../components/Fact.tsx";
 import { IfOpen } from "../../components/IfOpen.tsx";
-import { Section } from "../../components/Section.tsx";
 import { Empty, Loading } from "../../components/States.tsx";
-import { bpsOfWad } from "../../format.ts";
 import { useModules } from "../../api/modules.ts";
 import { Review } from "../../parts/tranche/Review.tsx";
 import { useTrancheTitle } from "../../parts/tranche/useTrancheTitle.ts";
 import { BehindSection } from "./BehindSection.tsx";
 import { LoanCard, Tile } from "../../parts/loans/LoanCard.tsx";
 import type { PartProps } from "./LoanPart.tsx";
-import { marketOf, placeOf } from "../../parts/loans/marketNow.ts";
-import { useLendersLoss, useRatesAfter } from "../../parts/loans/useRates.ts";
+import type { MarketFormatter } from "./marketFormatter.tsx";
+import { placeOf } from "../../parts/loans/marketNow.ts";
+import { useRatesAfter } from "../../parts/loans/useRates.ts";
+import { OwnDeposit } from "./OwnDeposit.tsx";
+import { ReturnsSection } from "./ReturnsSection.tsx";
+import { useMarketFigures, useOutlook } from "./useMarket.ts";
 
-/** The form of a deposit or a withdrawal. The rate appears only together with its losses. */
-export function LendPart({ market, own, tabs, formatter }: PartProps) {
-  const { lend: words, loan, coin, count, percent } = formatter;
-  const { totals } = marketOf(market);
+/** The form of a deposit or a withdrawal, or in a wind-up the button that collects. The rate appears only with its losses. */
+export function LendPart({ market, own, tabs, formatter, isAlarmed }: PartProps & { isAlarmed: boolean }) {
+  const { lend: words, loan, states, coin, count, percent } = formatter;
+  const { isWindingUp } = market;
+  const { totals, state } = useMarketFigures(market);
+  const position = own?.position ?? NO_POSITION;
   const input = useAmountInput(coin.decimalCount);
   const tranche = useTrancheTitle()(market.params.collateralToken) ?? market.symbol;
-  const { isOpen, isOlder } = useModules();
-  const takesDeposits = isOpen("lending") && market.isInDeployment;
-  const lentAssets = suppliedAssets(totals, own?.position.supplyShares ?? 0n);
+  const hasTerms = market.isInDeployment && !market.isOlder;
+  const isOpen = useModules().isOpen("lending") && hasTerms;
+  const isSound = !isAlarmed && !market.isBorrowingPaused && market.supplyRateBps !== null;
+  const takesDeposits = isOpen && isSound && mostOf("supply", totals, position, state) === null;
   const [search] = useSearchParams();
   const [chosen, choose] = useState<"supply" | "withdraw">(search.has("withdraw") ? "withdraw" : "supply");
   const verb = takesDeposits ? chosen : "withdraw";
   const isIn = verb === "supply";
-  const freeAssets = liquidAssets(totals);
-  const most = own && (isIn ? own.cashAssets : min(lentAssets, freeAssets));
-  const isAll = !isIn && input.isMost && lentAssets <= freeAssets;
-  const addedAssets = isIn ? (input.units ?? 0n) : 0n;
-  const rates = useRatesAfter(market, "totalSupplyAssets", addedAssets);
-  const loss = useLendersLoss(market);
+  const cashAssets = findDepositCash(totals, position, state);
+  const most = own && (isIn ? own.cashAssets : cashAssets);
+  const isAll = isWindingUp || (input.isMost && cashAssets === suppliedAssets(totals, position.supplyShares));
+  const assets = input.units ?? 0n;
+  const rates = useRatesAfter(market, "totalSupplyAssets", isIn ? assets : 0n);
   // A deposit thins out the interest and the loss alike, so both figures count it, or neither does.
-  const allAssets = totals.totalSupplyAssets + (rates.isAfter ? addedAssets : 0n);
-  const lostBps = loss ? lostBpsOf(loss.lostAssets, allAssets) : null;
-  const action = planned(MARKET_TITLES[verb], (context) =>
-    marketPlan(context, placeOf(market), verb, isAll ? "all" : (input.units ?? 0n)),
+  const after = rates.isAfter ? effectOf("supply", { assets }, totals, position, state) : { totals, position };
+  const whose = after.position.supplyShares > 0n ? "own" : "all";
+  const all = useOutlook(market)?.outlook;
+  const outlook = all && whose === "own" ? projectDeposit(all, after.totals, after.position, state) : all;
+  const action = planned(MARKET_TITLES[isWindingUp ? "collect" : verb], (context) =>
+    isIn
+      ? planDeposit(context, placeOf(market), assets)
+      : planWithdrawal(context, placeOf(market), isAll ? "all" : assets),
   );
-  const fields = (
+  const form = (
     <>
-      {tabs}
       <IfOpen module="lending" />
-      {takesDeposits && (lentAssets > 0n || !isIn) && (
+      {takesDeposits && (position.supplyShares > 0n || !isIn) && (
         <SegmentedControl
           size="xs"
           aria-label={words.direction}
@@ -71,62 +77,61 @@ export function LendPart({ market, own, tabs, formatter }: PartProps) {
         unit={coin.unit}
         most={most}
         allLabel={loan.most}
-        hint={
-          own &&
-          formatter.sentences([
-            isIn && words.balance(count(own.cashAssets)),
-            (lentAssets > 0n || !isIn) && words.lent(count(lentAssets)),
-          ])
-        }
+        hint={own && (isIn ? words.balance(count(own.cashAssets)) : words.canTake(count(cashAssets)))}
       />
+      {isOpen && !takesDeposits && <small className="warn">{words.noNewDeposits}</small>}
     </>
   );
-  const panel =
-    isOlder || !market.isInDeployment ? (
-      <Empty title={formatter.words.onlyExits} />
-    ) : (
-      <>
-        <h2>{words.title(tranche)}</h2>
-        {loss === undefined ? (
-          <Loading lineCount={4} />
-        ) : (
-          <div className="pair loan-three" data-large>
-            <Tile label={words.earns} className="figure yield" note={words.ifRepaid} isPending={rates.isPending}>
-              {percent(rates.lentBps, 2)}
-            </Tile>
+  const panel = (
+    <>
+      {!isWindingUp && <h2>{words.title(tranche)}</h2>}
+      {outlook === undefined ? (
+        <Loading lineCount={4} />
+      ) : (
+        <div className={isWindingUp ? "pair" : "pair loan-three"} data-large>
+          {!isWindingUp && (
             <Tile
-              label={words.inDefault}
-              className={lostBps === 0 ? "figure" : "figure loss"}
-              note={loss === null ? words.mayLoseAll : words.withLoans(formatter.loss(loss.atLimitBps))}
+              label={words.earns}
+              className={rates.lentBps === null ? "figure" : "figure yield"}
+              note={rates.lentBps === null ? words.noRate : words.ifRepaid}
+              isPending={rates.isPending}
             >
-              {formatter.loss(lostBps)}
+              {rates.lentBps === null ? loan.unknown : percent(rates.lentBps, 2)}
             </Tile>
-            <Tile label={words.atWorst} className="figure loss" note={words.ofLent}>
-              <span className="unit">{words.upTo}</span>
-              {formatter.loss(10_000)}
-            </Tile>
-          </div>
-        )}
-        <Caution lead={words.onlyWhatYouCanLose}>{words.shared}</Caution>
-      </>
-    );
+          )}
+          <Loss scenario="Default" outlook={outlook} formatter={formatter} />
+          <Loss scenario="Downturn" outlook={outlook} formatter={formatter} />
+        </div>
+      )}
+      <Caution lead={isWindingUp ? "" : words.onlyWhatYouCanLose}>
+        {formatter.sentences([!isWindingUp && words.shared, words.canTakeAll])}
+      </Caution>
+    </>
+  );
+  const hasNoDeposit = own !== undefined && position.supplyShares === 0n;
   return (
     <>
-      <LoanCard fields={fields} panel={panel}>
-        <Review action={clearing(action, input)} disabled={input.units === undefined || input.units > (most ?? 0n)}>
-          {words.reviews[verb]}
+      {own !== undefined && <OwnDeposit market={market} own={own} formatter={formatter} />}
+      <LoanCard
+        fields={
+          <>
+            {tabs}
+            {!isWindingUp ? form : hasNoDeposit && <p className="dim">{words.noDeposit}</p>}
+          </>
+        }
+        panel={hasTerms ? panel : <Empty title={formatter.words.onlyExits} />}
+      >
+        <Review
+          action={clearing(action, input)}
+          disabled={isWindingUp ? cashAssets === 0n : assets === 0n || assets > (most ?? 0n)}
+        >
+          {isWindingUp ? states.collect : words.reviews[verb]}
         </Review>
-        <small>{words.onlyCash(formatter.money(freeAssets))}</small>
+        {!isWindingUp && <small>{words.onlyCash(formatter.money(BigInt(market.cashAssets)))}</small>}
       </LoanCard>
-      {market.isInDeployment && (
+      {hasTerms && (
         <div className="loan-behind">
-          <Section title={words.working} lead={words.workingLead} footer={<small>{words.assumes}</small>}>
-            {loss === undefined ? (
-              <Loading />
-            ) : (
-              <Working market={market} loss={loss} allAssets={allAssets} formatter={formatter} />
-            )}
-          </Section>
+          <ReturnsSection outlook={outlook} whose={whose} formatter={formatter} />
           <BehindSection market={market} formatter={formatter} title={words.behind} />
         </div>
       )}
@@ -134,27 +139,27 @@ export function LendPart({ market, own, tabs, formatter }: PartProps) {
   );
 }
 
-type WorkingProps = Pick<PartProps, "market" | "formatter"> & { loss: LendersLoss | null; allAssets: bigint };
+interface LossProps {
+  scenario: LossScenario;
+  outlook: Outlook | null;
+  formatter: MarketFormatter;
+}
 
-/** The steps from a share's value to the lenders' loss, so that a lender can check them. */
-function Working({ market, loss, allAssets, formatter }: WorkingProps) {
-  const { lend: words, cash, price, percent } = formatter;
-  const now = marketOf(market);
-  if (loss === null) return <Empty title={words.notKnown}>{words.notKnownHint}</Empty>;
+function Loss({ scenario, outlook, formatter: { lend: words, loss } }: LossProps) {
+  const { lostBps = null, atLimitBps = null } = outlook?.losses[scenario] ?? {};
   return (
-    <dl className="facts loan-working">
-      <Fact label={words.valueToday}>{price(now.price.price)}</Fact>
-      <Fact label={words.valueAfter}>{price(loss.defaultPrice)}</Fact>
-      <Fact label={words.soldFor(percent(bpsOfWad(market.fullBonusWad)))}>{price(loss.soldPrice)}</Fact>
-      <Fact label={words.loans(loss.loanCount, formatter.count(BigInt(market.totalCollateralShares)))}>
-        {cash(now.totals.totalBorrowAssets)}
-      </Fact>
-      <Fact label={words.highest}>{price(loss.debtPrice)}</Fact>
-      <Fact label={words.unpaid}>{cash(loss.lostAssets)}</Fact>
-      <Fact label={allAssets > now.totals.totalSupplyAssets ? words.depositsWithYours : words.deposits}>
-        {cash(allAssets)}
-      </Fact>
-      <Fact label={words.eachLoses}>{formatter.loss(lostBpsOf(loss.lostAssets, allAssets))}</Fact>
-    </dl>
+    <Tile
+      label={scenario === "Default" ? words.inDefault : words.inDownturn}
+      className={lostBps === 0 ? "figure" : "figure loss"}
+      note={
+        lostBps === null
+          ? words.mayLoseAll
+          : atLimitBps === null
+            ? words.todaysLoans
+            : words.withLoans(loss(atLimitBps))
+      }
+    >
+      {loss(lostBps)}
+    </Tile>
   );
 }

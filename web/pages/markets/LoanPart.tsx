@@ -1,9 +1,10 @@
 import { Button } from "@mantine/core";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
-import { MARKET_TITLES, movesPlan } from "../../../server/actions/lending/markets.ts";
+import { movesPlan } from "../../../server/actions/lending/loans.ts";
+import { MARKET_TITLES } from "../../../server/actions/lending/markets.ts";
 import { liquidAssets, PRICE_SCALE } from "../../../server/model/market.ts";
-import { min, minus } from "../../../server/protocol/bigints.ts";
+import { min } from "../../../server/protocol/bigints.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
 import { centOf } from "../../../server/wording/shownAmounts.ts";
 import type { Action } from "../../action/action.tsx";
@@ -11,19 +12,21 @@ import { planned } from "../../action/planned.tsx";
 import { useModules } from "../../api/modules.ts";
 import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
 import { clearing } from "../../components/clearing.ts";
+import { Fact } from "../../components/Fact.tsx";
 import { Loading } from "../../components/States.tsx";
 import { Review } from "../../parts/tranche/Review.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { BehindSection } from "./BehindSection.tsx";
 import { CourseSection } from "./CourseSection.tsx";
-import { Gauge } from "./Gauge.tsx";
+import { LoanDates } from "./LoanDates.tsx";
 import { LoanCard } from "../../parts/loans/LoanCard.tsx";
 import { loanDraftOf, type LoanDraft, type Side } from "./loanDraft.ts";
 import { LoanEnding } from "./LoanEnding.tsx";
 import { LoanTerms } from "./LoanTerms.tsx";
 import type { MarketFormatter } from "./marketFormatter.tsx";
-import { marketOf, placeOf, type OwnMarket } from "../../parts/loans/marketNow.ts";
-import { WaitingIncome } from "./OwnLoan.tsx";
+import { placeOf, type OwnMarket } from "../../parts/loans/marketNow.ts";
+import { useMarketFigures } from "./useMarket.ts";
+import { OwnLoan, WaitingIncome } from "./OwnLoan.tsx";
 import { useRatesAfter } from "../../parts/loans/useRates.ts";
 
 export interface PartProps {
@@ -37,23 +40,23 @@ export interface PartProps {
 /** The form of a pledge with its loan, or of a repayment with the shares that it frees, and what follows from them. */
 export function LoanPart({ market, own, tabs, formatter, side }: PartProps & { side: Side }) {
   const { loan: words, coin, count, money } = formatter;
-  const { totals, price } = marketOf(market);
+  const { totals, state } = useMarketFigures(market);
   const [shares, cash] = [useAmountInput(coin.decimalCount), useAmountInput(coin.decimalCount)];
-  const draft = loanDraftOf({ totals, price, decimalCount: coin.decimalCount, own }, side, shares, cash);
-  const { before, after, lackingShares } = draft;
+  const draft = loanDraftOf({ totals, state, decimalCount: coin.decimalCount, own }, side, shares, cash);
+  const { before, after, partAssets } = draft;
   const freeAssets = liquidAssets(totals);
   const rates = useRatesAfter(market, "totalBorrowAssets", min(after.owedAssets - before.owedAssets, freeAssets));
   const { isOlder, ...modules } = useModules();
   const isOpen = modules.isOpen("lending");
   const mayPledge = isOpen || (isOlder && before.owedAssets > 0n);
-  // Until a wallet's position is read, the gauge must not say that it owes nothing.
+  // Until a wallet's position is read, the page must not say that it owes nothing.
   const isUnread = useWallet().account !== undefined && own === undefined;
   const isBorrowing = side === "borrow";
   const halt = !isOpen
     ? words.closed
     : market.isBorrowingPaused
       ? words.paused
-      : price.price === null
+      : state.price === null
         ? words.unpriced
         : freeAssets === 0n
           ? words.drained
@@ -61,9 +64,9 @@ export function LoanPart({ market, own, tabs, formatter, side }: PartProps & { s
   const hasNoShares = own?.walletShares === 0n && before.collateralShares === 0n;
   const isTyped = [shares, cash].every(({ text, typed }) => text.trim() === "" || typed.kind === "amount");
   const isHalted = isBorrowing && (!mayPledge || (halt !== undefined && cash.units !== undefined));
-  const worth = price.price !== null && shares.units ? (shares.units * price.price) / PRICE_SCALE : undefined;
+  const worth = state.price !== null && shares.units ? (shares.units * state.price) / PRICE_SCALE : undefined;
   const pledgeHint = [
-    worth !== undefined && words.worth(money(worth)),
+    worth !== undefined && words.lendsOn(money(worth)),
     own !== undefined && words.held(count(own.walletShares)),
     before.collateralShares > 0n && words.pledged(count(before.collateralShares)),
   ];
@@ -75,7 +78,6 @@ export function LoanPart({ market, own, tabs, formatter, side }: PartProps & { s
         : (freeAssets - draft.cash.all! < centOf(coin.decimalCount) ? words.upToCash : words.upTo)(
             count(draft.cash.all!),
           );
-  const canAdd = own === undefined || (shares.units ?? 0n) + lackingShares <= own.walletShares;
   const fields = isBorrowing ? (
     <>
       <AmountField
@@ -100,18 +102,6 @@ export function LoanPart({ market, own, tabs, formatter, side }: PartProps & { s
           isDisabled={halt !== undefined && cash.text === ""}
         />
       )}
-      {halt === undefined && !isUnread && lackingShares > 0n && (
-        <small className="warn" role="status">
-          {words.overSuggested}{" "}
-          {canAdd ? (
-            <button type="button" className="link" onClick={() => shares.fill((shares.units ?? 0n) + lackingShares)}>
-              {words.addShares(count(lackingShares, 0))}
-            </button>
-          ) : (
-            words.lacksShares(count(lackingShares, 0))
-          )}
-        </small>
-      )}
     </>
   ) : (
     <>
@@ -132,28 +122,24 @@ export function LoanPart({ market, own, tabs, formatter, side }: PartProps & { s
         input={shares}
         unit={words.shares}
         {...(own && draft.shares)}
-        allLabel={after.owedAssets === 0n ? words.all : words.most}
+        allLabel={draft.shares.all === before.collateralShares ? words.all : words.most}
         hint={
           own &&
           formatter.sentences([
             words.pledged(count(before.collateralShares)),
-            after.owedAssets > 0n &&
-              (price.price === null ? words.repayAllFirst : words.spare(count(draft.shares.all!))),
+            partAssets > 0n && words.alsoRepays(money(partAssets)),
+            partAssets === 0n && after.owedAssets > 0n && !market.isOlder && words.samePart,
+            after.owedAssets > 0n && market.isOlder && state.price === null && words.repayAllFirst,
           ])
         }
       />
     </>
   );
-  const canDrag = isBorrowing && halt === undefined && after.collateralShares > 0n;
-  const drag = (owedAssets: bigint) => {
-    const assets = minus(owedAssets, before.owedAssets);
-    const whole = assets - (assets % 10n ** BigInt(coin.decimalCount));
-    if (assets === 0n) cash.set("");
-    else cash.fill(assets >= draft.cash.all! ? draft.cash.all! : whole);
-  };
+  const hasTerms = market.isInDeployment && !market.isOlder;
   const isPledgeOnly = shares.units !== undefined && cash.units === undefined;
   return (
     <>
+      {own !== undefined && <OwnLoan market={market} own={own} formatter={formatter} />}
       <LoanCard
         fields={
           <>
@@ -165,16 +151,20 @@ export function LoanPart({ market, own, tabs, formatter, side }: PartProps & { s
           <>
             {isUnread ? (
               <Loading lineCount={6} />
-            ) : (
-              <Gauge
-                before={before}
-                after={after}
-                price={price}
+            ) : isBorrowing && hasTerms ? (
+              <LoanDates
+                market={market}
+                loan={cash.units === undefined ? { ...after, heldAssets: 0n } : after}
+                rateBps={rates.borrowedBps}
                 formatter={formatter}
-                onDrag={canDrag ? drag : undefined}
               />
+            ) : (
+              <dl className="facts" aria-live="polite">
+                <Fact label={words.debtAfter}>{formatter.cash(after.owedAssets)}</Fact>
+                <Fact label={words.sharesAfter}>{count(after.collateralShares)}</Fact>
+              </dl>
             )}
-            {market.isInDeployment && <LoanTerms market={market} after={after} rates={rates} formatter={formatter} />}
+            {hasTerms && <LoanTerms market={market} after={after} rates={rates} formatter={formatter} />}
           </>
         }
       >
@@ -194,12 +184,12 @@ export function LoanPart({ market, own, tabs, formatter, side }: PartProps & { s
             }
           </Review>
         )}
-        <small>{!isBorrowing ? words.repayNote : hasNoShares ? words.noShares : words.borrowNote}</small>
+        <small>{!isBorrowing || isOlder ? words.repayNote : hasNoShares ? words.noShares : words.borrowNote}</small>
         {own !== undefined && <WaitingIncome market={market} own={own} formatter={formatter} />}
       </LoanCard>
-      {market.isInDeployment && (
+      {hasTerms && (
         <div className="loan-behind">
-          <CourseSection market={market} own={own} after={after} formatter={formatter} rateBps={rates.borrowedBps} />
+          <CourseSection market={market} after={after} formatter={formatter} rateBps={rates.borrowedBps} />
           <BehindSection market={market} formatter={formatter} title={words.behind} />
         </div>
       )}
@@ -209,15 +199,14 @@ export function LoanPart({ market, own, tabs, formatter, side }: PartProps & { s
 
 function actionOf(market: Market, side: Side, { moves }: LoanDraft, formatter: MarketFormatter): Action {
   const action = planned(MARKET_TITLES[side], (context, mined) => movesPlan(context, placeOf(market), moves, mined));
-  const assets = moves.find(({ verb }) => verb === "borrow")?.asked;
-  if (typeof assets !== "bigint") return action;
+  if (!moves.some(({ verb }) => verb === "borrow")) return action;
   return {
     ...action,
     async plan(chain, mined) {
       const plan = await action.plan(chain, mined);
       return {
         ...plan,
-        ending: () => <LoanEnding market={market} assets={assets} formatter={formatter} done={plan.done!} />,
+        ending: () => <LoanEnding market={market} formatter={formatter} done={plan.done!} />,
       };
     },
   };

@@ -1,31 +1,27 @@
 import { paymentsOf } from "../../../server/model/buying.ts";
-import { defaultPriceOf } from "../../../server/model/lendersLoss.ts";
+import type { Loan } from "../../../server/model/loanCourse.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
 import { useCoins } from "../../api/coins.ts";
 import { Caution } from "../../components/Hint.tsx";
 import { Loading } from "../../components/States.tsx";
-import { bpsOfWad } from "../../format.ts";
 import type { Facts } from "../../parts/tranche/explained.ts";
 import { WithFacts } from "../../parts/tranche/WithFacts.tsx";
 import { useTranche } from "../../parts/tranche/useTranche.ts";
 import { Tile } from "../../parts/loans/LoanCard.tsx";
-import type { ShownLoan } from "./loanDraft.ts";
 import type { MarketFormatter } from "./marketFormatter.tsx";
 import type { Rates } from "../../parts/loans/useRates.ts";
 
 interface LoanTermsProps {
   market: Market;
-  after: ShownLoan;
+  after: Loan;
   rates: Rates;
   formatter: MarketFormatter;
 }
 
-/** What a loan costs, beside what its shares yield and can lose, and what a liquidation would do. */
+/** What a loan costs, beside what its shares yield and can lose, and how they come back. */
 export function LoanTerms({ market, after, rates, formatter }: LoanTermsProps) {
   const { loan: words, percent } = formatter;
   const facility = useCoins().facilityOf(market.params.collateralToken);
-  const bonusBps = bpsOfWad(market.fullBonusWad);
-  const rises = market.rateAtTargetBps === null ? words.risesTo : words.risesBeyond;
   return (
     <>
       <div className="pair loan-three">
@@ -42,8 +38,11 @@ export function LoanTerms({ market, after, rates, formatter }: LoanTermsProps) {
           </WithFacts>
         )}
       </div>
-      <Caution lead={words.sold(percent(bonusBps, bonusBps % 100 === 0 ? 0 : 1))}>
-        {rates.topBps === undefined ? words.rises : rises(percent(rates.topBps))}
+      <Caution lead={words.neverSold}>
+        {formatter.sentences([
+          words.getBack,
+          rates.topBps === undefined ? words.rises : words.risesTo(percent(rates.topBps)),
+        ])}
       </Caution>
     </>
   );
@@ -56,11 +55,6 @@ function Shares({ facts, market, after, formatter }: Omit<LoanTermsProps, "rates
   if (isLoading) return <Loading lineCount={3} />;
   const isPlain = of.kind === "Senior" && (results.Base?.lossBps ?? 0) === 0;
   const [next] = isPlain ? paymentsOf(facts, of, outcomes, after.collateralShares) : [];
-  const defaultPrice =
-    outcomes === undefined || market.priceScaled === null
-      ? null
-      : defaultPriceOf(facts.facility, of.classIndex, outcomes, BigInt(market.priceScaled));
-  const isJudged = defaultPrice !== null && after.owedAssets > 0n && after.liquidationPrice !== null;
   return (
     <>
       <Tile
@@ -70,11 +64,7 @@ function Shares({ facts, market, after, formatter }: Omit<LoanTermsProps, "rates
       >
         {earned.text}
       </Tile>
-      <Tile
-        label={loss.label}
-        className={loss.className}
-        note={!isJudged ? loss.note : defaultPrice < after.liquidationPrice! ? words.liquidates : words.withinRoom}
-      >
+      <Tile label={loss.label} className={loss.className} note={loss.note}>
         {loss.text}
       </Tile>
     </>

@@ -1,5 +1,4 @@
 import { Stack } from "@mantine/core";
-import { liquidAssets } from "../../../server/model/market.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Fact } from "../../components/Fact.tsx";
@@ -11,33 +10,38 @@ import { bpsOfWad } from "../../format.ts";
 import type { MarketFormatter } from "./marketFormatter.tsx";
 import { MarketHistory } from "./MarketHistory.tsx";
 import { MarketLists } from "./MarketLists.tsx";
-import { marketOf } from "../../parts/loans/marketNow.ts";
 
 /** The market as a whole: its size and rates, its other loans, and its terms. */
 export function MarketFolds({ market, formatter }: { market: Market; formatter: MarketFormatter }) {
   const { words, percent, short } = formatter;
-  const { totals } = marketOf(market);
-  const { params } = market;
+  const { params, worthAssets, backedAssets, totalBorrowAssets, priceScaled } = market;
   return (
     <>
       <Fold title={words.size} isSection>
         <Stack gap="lg">
           <Figures>
-            <Figure label={words.borrowRate} note={words.aYear}>
-              {percent(market.borrowRateBps, 2)}
+            {!market.isWindingUp && (
+              <Figure label={words.borrowRate} note={words.aYear}>
+                {percent(market.borrowRateBps, 2)}
+              </Figure>
+            )}
+            <Figure label={words.worth} note={words.suppliers(market.supplierCount)}>
+              {short(worthAssets === null ? null : BigInt(worthAssets))}
             </Figure>
-            <Figure label={words.supplied} note={words.suppliers(market.supplierCount)}>
-              {short(totals.totalSupplyAssets)}
+            <Figure
+              label={backedAssets === totalBorrowAssets ? words.borrowed : words.backed}
+              note={words.borrowers(market.borrowerCount)}
+            >
+              {short(backedAssets === null ? null : BigInt(backedAssets))}
             </Figure>
-            <Figure label={words.borrowed} note={words.borrowers(market.borrowerCount)}>
-              {short(totals.totalBorrowAssets)}
-            </Figure>
-            <Figure label={words.liquid}>{short(liquidAssets(totals))}</Figure>
-            <Figure label={words.utilization} note={words.utilizationNote}>
-              {percent(market.utilizationBps)}
-            </Figure>
+            <Figure label={words.cash}>{short(BigInt(market.cashAssets))}</Figure>
+            {!market.isWindingUp && (
+              <Figure label={words.utilization} note={words.utilizationNote}>
+                {percent(market.utilizationBps)}
+              </Figure>
+            )}
           </Figures>
-          <MarketHistory market={market} />
+          {!market.isWindingUp && <MarketHistory market={market} />}
         </Stack>
       </Fold>
       <Fold title={words.others} isSection>
@@ -45,7 +49,9 @@ export function MarketFolds({ market, formatter }: { market: Market; formatter: 
         <Section title={words.terms} lead={words.termsLead}>
           <dl className="facts">
             <Fact label={words.lltv}>{percent(bpsOfWad(params.lltv))}</Fact>
-            <Fact label={words.bonus}>{percent(bpsOfWad(market.fullBonusWad), 2)}</Fact>
+            <Fact label={words.lendingPrice}>
+              {priceScaled === null ? words.noPrice : formatter.price(BigInt(priceScaled))}
+            </Fact>
             <Fact label={words.fee}>{percent(market.feeBps, 2)}</Fact>
             {(["loanToken", "collateralToken", "oracle", "irm"] as const).map((name) => (
               <Fact key={name} label={words.contracts[name]}>

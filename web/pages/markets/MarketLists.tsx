@@ -1,7 +1,5 @@
-import { toneOf } from "../../../server/actions/lending/markets.ts";
-import { loanToValueBpsOf } from "../../../server/model/market.ts";
+import type { ReactNode } from "react";
 import type { Liquidation, Market, Position } from "../../../server/schemas/markets.ts";
-import { percentUpText } from "../../../server/wording/ratios.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { ListTable, type Column } from "../../components/DataTable.tsx";
@@ -9,12 +7,12 @@ import { Section } from "../../components/Section.tsx";
 import { When } from "../../components/When.tsx";
 import type { MarketFormatter } from "./marketFormatter.tsx";
 
-/** All positions in a market, and its liquidations. */
+/** All positions in a market, and the liquidations of an older one. */
 export function MarketLists({ market, formatter }: { market: Market; formatter: MarketFormatter }) {
   const { words } = formatter;
   const { id } = market;
   const positions = useList("/v1/markets/:id/positions", "after", { params: { id } });
-  const liquidations = useList("/v1/markets/:id/liquidations", "before", { params: { id } });
+  const liquidations = useList("/v1/markets/:id/liquidations", "before", market.isOlder ? { params: { id } } : null);
   return (
     <>
       <Section title={words.positions} lead={words.positionsLead}>
@@ -26,7 +24,7 @@ export function MarketLists({ market, formatter }: { market: Market; formatter: 
           listHref={hrefOf("/v1/markets/:id/positions", { params: { id } })}
         />
       </Section>
-      {liquidations.data?.length !== 0 && (
+      {market.isOlder && liquidations.data?.length !== 0 && (
         <Section title={words.liquidations}>
           <ListTable
             of={liquidations}
@@ -45,13 +43,11 @@ type AmountName = "supplyAssets" | "collateralShares" | "borrowAssets";
 
 function positionColumns(formatter: MarketFormatter): Column<Position>[] {
   const { words } = formatter;
-  const bpsOf = ({ borrowAssets, collateralAssets }: Position) =>
-    loanToValueBpsOf({ owedAssets: BigInt(borrowAssets), collateralAssets: BigInt(collateralAssets ?? 0) });
-  const amount = (title: string, name: AmountName, shown: typeof formatter.cash): Column<Position> => ({
+  const amount = (title: string, name: AmountName, shown: (units: bigint) => ReactNode): Column<Position> => ({
     title,
     isFigure: true,
-    cell: (position) => shown(BigInt(position[name])),
-    sortBy: (position) => BigInt(position[name]),
+    cell: ({ [name]: units }) => (units === null ? formatter.loan.unknown : shown(BigInt(units))),
+    sortBy: (position) => BigInt(position[name] ?? 0),
   });
   return [
     {
@@ -59,20 +55,9 @@ function positionColumns(formatter: MarketFormatter): Column<Position>[] {
       cell: ({ account, positionIndex }) =>
         account === null ? <span>{words.unnamed(positionIndex + 1)}</span> : <AddressText value={account} />,
     },
-    amount(words.supplied, "supplyAssets", formatter.cash),
+    amount(words.worth, "supplyAssets", formatter.cash),
     amount(words.collateral, "collateralShares", formatter.shares),
     amount(words.debt, "borrowAssets", formatter.cash),
-    {
-      title: formatter.loan.loanToValue,
-      isFigure: true,
-      cell(position) {
-        const [bps, { healthWad }] = [bpsOf(position), position];
-        if (position.borrowAssets === "0") return "—";
-        const tone = toneOf({ healthWad: healthWad === null ? null : BigInt(healthWad) });
-        return <span className={tone}>{bps === null ? words.noPrice : percentUpText(bps, 1)}</span>;
-      },
-      sortBy: (position) => bpsOf(position) ?? Infinity,
-    },
   ];
 }
 

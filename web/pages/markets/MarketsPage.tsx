@@ -1,6 +1,4 @@
 import { Link } from "wouter";
-import { lostBpsOf } from "../../../server/model/lendersLoss.ts";
-import { liquidAssets } from "../../../server/model/market.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
@@ -14,9 +12,8 @@ import { Empty, Loading, Stale } from "../../components/States.tsx";
 import { bpsOfWad } from "../../format.ts";
 import { useTrancheTitle } from "../../parts/tranche/useTrancheTitle.ts";
 import { useMarketFormatter, type MarketFormatter } from "./marketFormatter.tsx";
-import { marketOf } from "../../parts/loans/marketNow.ts";
 import { MarketView } from "./MarketView.tsx";
-import { useLendersLoss } from "../../parts/loans/useRates.ts";
+import { useOutlook } from "./useMarket.ts";
 
 const OWN = { inDeployment: "true" };
 
@@ -62,23 +59,23 @@ function useColumns(formatter: MarketFormatter): Column<Market>[] {
   const { words, lend, percent } = formatter;
   const { coinOf } = useCoins();
   const titleOf = useTrancheTitle();
-  const freeOf = (market: Market) => liquidAssets(marketOf(market).totals);
+  const freeOf = (market: Market) => BigInt(market.cashAssets);
   return [
     {
       title: words.collateral,
-      cell: ({ id, params, symbol, priceScaled }) => (
+      cell: ({ id, params, symbol, priceScaled, isWindingUp }) => (
         <>
           <Link href={`/markets/${id}`}>{titleOf(params.collateralToken) ?? symbol}</Link>
           <small>
             {symbol} / {coinOf(params.loanToken).unit}
-            {priceScaled === null && <span className="warn"> · {words.noPrice}</span>}
+            {priceScaled === null && <span className="warn"> · {isWindingUp ? words.inWindUp : words.noPrice}</span>}
           </small>
         </>
       ),
       sortBy: ({ symbol }) => symbol,
     },
     {
-      title: words.liquid,
+      title: words.cash,
       isFigure: true,
       cell: (market) => <Amount assets={freeOf(market)} {...coinOf(market.params.loanToken)} />,
       sortBy: freeOf,
@@ -87,7 +84,7 @@ function useColumns(formatter: MarketFormatter): Column<Market>[] {
     {
       title: words.borrowRate,
       isFigure: true,
-      cell: ({ borrowRateBps }) => percent(borrowRateBps, 2),
+      cell: ({ borrowRateBps, isWindingUp }) => (isWindingUp ? "—" : percent(borrowRateBps, 2)),
       sortBy: ({ borrowRateBps }) => borrowRateBps,
     },
     {
@@ -105,9 +102,9 @@ function useColumns(formatter: MarketFormatter): Column<Market>[] {
 
 /** A market's lending rate or its loss. Neither is shown before the other is read. */
 function Lending({ market, formatter, of }: { market: Market; formatter: MarketFormatter; of: "rate" | "loss" }) {
-  const loss = useLendersLoss(market);
-  if (loss === undefined) return <Loading lineCount={1} />;
-  if (of === "rate") return formatter.percent(market.supplyRateBps, 2);
-  const lostBps = loss && lostBpsOf(loss.lostAssets, BigInt(market.totalSupplyAssets));
+  const read = useOutlook(market);
+  if (read === undefined) return <Loading lineCount={1} />;
+  if (of === "rate") return market.supplyRateBps === null ? "—" : formatter.percent(market.supplyRateBps, 2);
+  const lostBps = read.outlook?.losses.Default.lostBps ?? null;
   return <span className={lostBps === 0 ? "" : "bad"}>{formatter.loss(lostBps)}</span>;
 }

@@ -1,22 +1,17 @@
-import { calmLimitWad, calmMostOf, type Move } from "../../../server/actions/lending/markets.ts";
-import {
-  healthOf,
-  liquidAssets,
-  loanToValueBpsOf,
-  mostOf,
-  owedAssets,
-  PRICE_SCALE,
-  type MarketPosition,
-  type MarketPrice,
-  type MarketTotals,
-} from "../../../server/model/market.ts";
+import type { Move } from "../../../server/actions/lending/loans.ts";
+import type { Loan } from "../../../server/model/loanCourse.ts";
+import { mostOf, NO_POSITION, owedAssets, repayAndWithdraw, repayUpTo } from "../../../server/model/market.ts";
+import type { MarketPosition, MarketTotals } from "../../../server/model/market.ts";
 import { min, minus } from "../../../server/protocol/bigints.ts";
-import { WAD } from "../../../server/protocol/units.ts";
 import { centOf, shownSum, upToCents } from "../../../server/wording/shownAmounts.ts";
+import type { MarketFigures, OwnMarket } from "../../parts/loans/marketNow.ts";
 
 // What the two amounts of the loan's form would do. A draft also has figures for amounts that the market would refuse.
 
 export type Side = "borrow" | "repay";
+
+/** A button leaves one part in so many for the interest and the price's drift until the block. */
+const MARGIN_PARTS = 1000n;
 
 /** An amount as its field has it. */
 interface Typed {
@@ -24,53 +19,37 @@ interface Typed {
   readonly isMost: boolean;
 }
 
-interface Drafting {
-  readonly totals: MarketTotals;
-  readonly price: MarketPrice;
+interface Drafting extends MarketFigures {
   readonly decimalCount: number;
   /** Undefined for a visitor without a wallet, who may try any number of shares. */
-  readonly own: { position: MarketPosition; cashAssets: bigint; walletShares: bigint } | undefined;
+  readonly own: OwnMarket | undefined;
 }
 
-/** A field's `most` is what the market allows. Its button fills in `all`, which leaves room for the price to fall. */
+/** A field's `most` is what the market allows, and its button fills in `all`. */
 interface Limits {
   readonly most: bigint | undefined;
   readonly all: bigint | undefined;
 }
 
-export type ShownLoan = ReturnType<typeof loanOf>;
-
 export interface LoanDraft {
-  readonly before: ShownLoan;
-  readonly after: ShownLoan;
+  readonly before: Loan;
+  readonly after: Loan;
   readonly moves: readonly Move[];
   readonly shares: Limits;
   readonly cash: Limits;
-  /** The further shares that would bring a new loan back to the suggested limit. */
-  readonly lackingShares: bigint;
+  /** The part of the debt that is repaid with the shares that are taken back. */
+  readonly partAssets: bigint;
   readonly isPossible: boolean;
 }
 
-/** A market in which this loan is the only one, with `freeAssets` left to lend. */
-function alone(collateralShares: bigint, assets: bigint, freeAssets = 0n): [MarketTotals, MarketPosition] {
-  const borrowShares = assets * 1_000_000n;
-  const lent = { totalSupplyAssets: assets + freeAssets, totalSupplyShares: 0n };
-  return [
-    { ...lent, totalBorrowAssets: assets, totalBorrowShares: borrowShares },
-    { supplyShares: 0n, borrowShares, collateralShares },
-  ];
-}
-
-/** The figures of a debt against some shares. */
-export function loanOf(collateralShares: bigint, assets: bigint, price: MarketPrice) {
-  const health = healthOf(...alone(collateralShares, assets), price);
-  return { ...health, collateralShares, loanToValueBps: loanToValueBpsOf(health) };
+export function describeLoan(totals: MarketTotals, own: OwnMarket | undefined): Loan {
+  const { borrowShares, collateralShares, heldAssets, borrowedAt } = own?.position ?? NO_POSITION;
+  const incomeAssets = own?.incomeAssets ?? 0n;
+  return { owedAssets: owedAssets(totals, borrowShares), collateralShares, incomeAssets, heldAssets, borrowedAt };
 }
 
 export function loanDraftOf(drafting: Drafting, side: Side, shares: Typed, cash: Typed): LoanDraft {
-  const { totals, price, own } = drafting;
-  const { collateralShares = 0n, borrowShares = 0n } = own?.position ?? {};
-  const before = loanOf(collateralShares, owedAssets(totals, borrowShares), price);
+  const before = describeLoan(drafting.totals, drafting.own);
   const draft = (side === "borrow" ? borrowing : repaying)(drafting, before, shares.units ?? 0n, cash);
   const moves = draft.moves.filter(({ asked }) => asked !== 0n);
   const fits = ({ units = 0n }: Typed, { most = units }: Limits) => units <= most;
@@ -84,52 +63,74 @@ export function loanDraftOf(drafting: Drafting, side: Side, shares: Typed, cash:
 
 type Half = Omit<LoanDraft, "before" | "isPossible">;
 
-function borrowing(
-  { totals, price, decimalCount, own }: Drafting,
-  before: ShownLoan,
-  shares: bigint,
-  cash: Typed,
-): Half {
+function borrowing({ totals, state, decimalCount, own }: Drafting, before: Loan, shares: bigint, cash: Typed): Half {
   const { units: assets = 0n } = cash;
-  const after = loanOf(before.collateralShares + shares, before.owedAssets + assets, price);
-  const pledged = alone(after.collateralShares, before.owedAssets, liquidAssets(totals));
-  const calmPrice = ((price.price ?? 0n) * calmLimitWad(price.lltvWad)) / WAD;
-  const calmShares = assets === 0n || calmPrice === 0n ? 0n : (after.owedAssets * PRICE_SCALE) / calmPrice;
-  const lackingShares = minus(calmShares, after.collateralShares);
+  const collateralShares = before.collateralShares + shares;
+  const pledged: MarketPosition = { ...(own?.position ?? NO_POSITION), collateralShares };
+  const findMost = (lltvWad: bigint) => mostOf("borrow", totals, pledged, { ...state, lltvWad })!;
   return {
-    after,
+    after: {
+      ...before,
+      collateralShares,
+      owedAssets: before.owedAssets + assets,
+      heldAssets: before.heldAssets + assets,
+      borrowedAt: assets > 0n ? state.nowAt + 1n : before.borrowedAt,
+    },
     moves: [
       { verb: "supplyCollateral", asked: shares },
       { verb: "borrow", asked: assets },
     ],
     shares: { most: own?.walletShares, all: own?.walletShares },
     cash: {
-      most: mostOf("borrow", ...pledged, price)!,
-      all: shownSum([calmMostOf("borrow", ...pledged, price)!], decimalCount),
+      most: findMost(state.lltvWad),
+      all: shownSum([findMost(state.lltvWad - state.lltvWad / MARGIN_PARTS)], decimalCount),
     },
-    lackingShares: upToCents(lackingShares, decimalCount, 0),
+    partAssets: 0n,
   };
 }
 
-function repaying({ price, decimalCount, own }: Drafting, before: ShownLoan, shares: bigint, cash: Typed): Half {
+function repaying({ totals, state, decimalCount, own }: Drafting, before: Loan, shares: bigint, cash: Typed): Half {
   const [{ units: assets = 0n }, debt, cashAssets] = [cash, before.owedAssets, own?.cashAssets ?? 0n];
+  const pledgedShares = before.collateralShares;
+  const incomeAssets = state.isOlder ? 0n : min(before.incomeAssets, debt);
   // Interest runs on while the form is open, so the whole debt is asked for by name, and not by its amount.
-  const isWhole = assets > 0n && cashAssets > debt && (cash.isMost || assets + centOf(decimalCount) > debt);
-  const leftAssets = isWhole ? 0n : minus(debt, assets);
-  const repaid = alone(before.collateralShares, leftAssets);
+  const isWhole =
+    assets > 0n && cashAssets > debt - incomeAssets && (cash.isMost || assets + centOf(decimalCount) > debt);
+  // As in the plan, waiting income goes to the debt first, unless the visitor names the amount that the wallet pays.
+  const sweptAssets = isWhole || assets === 0n ? incomeAssets : 0n;
+  const repaid = repayUpTo(totals, own?.position ?? NO_POSITION, isWhole ? debt : assets + sweptAssets);
+  const leftAssets = debt - repaid.movedAssets;
+  const takenShares = min(shares, pledgedShares);
+  const partAssets =
+    state.isOlder || takenShares === 0n
+      ? 0n
+      : repayAndWithdraw(repaid.totals, repaid.position, takenShares).movedAssets;
+  const findPaidShares = (spareAssets: bigint) =>
+    spareAssets >= leftAssets ? pledgedShares : shownSum([(pledgedShares * spareAssets) / leftAssets], decimalCount);
+  const spareAssets = minus(cashAssets + sweptAssets, repaid.movedAssets);
   const mostAssets = min(upToCents(debt, decimalCount), cashAssets);
-  const calmShares = calmMostOf("withdrawCollateral", ...repaid, price)!;
   return {
-    after: loanOf(minus(before.collateralShares, shares), leftAssets, price),
+    after:
+      assets + shares === 0n
+        ? before
+        : {
+            ...before,
+            incomeAssets: before.incomeAssets - sweptAssets,
+            collateralShares: pledgedShares - takenShares,
+            owedAssets: minus(leftAssets, partAssets),
+          },
     moves: [
       { verb: "repay", asked: isWhole ? "all" : assets },
       { verb: "withdrawCollateral", asked: shares },
     ],
-    shares: {
-      most: mostOf("withdrawCollateral", ...repaid, price)!,
-      all: leftAssets === 0n ? calmShares : shownSum([calmShares], decimalCount),
-    },
+    // In an older market the most would leave a loan that interest alone takes to its liquidation, so no button has it.
+    shares: state.isOlder
+      ? {
+          most: mostOf("withdrawCollateral", repaid.totals, repaid.position, state)!,
+          all: leftAssets === 0n ? pledgedShares : 0n,
+        }
+      : { most: findPaidShares(spareAssets), all: findPaidShares(spareAssets - spareAssets / MARGIN_PARTS) },
     cash: { most: mostAssets, all: mostAssets },
-    lackingShares: 0n,
+    partAssets,
   };
 }

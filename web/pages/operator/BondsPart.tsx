@@ -2,7 +2,6 @@ import type { Bond } from "../../../server/schemas/registry.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { hrefOf, useList } from "../../api/api.tsx";
-import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { ListTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -34,23 +33,6 @@ export function BondsPart({ operator }: { operator: string | undefined }) {
           { title: words.standing, isFigure: true, cell: (bond) => shown(bond.assets) },
           { title: words.required, isFigure: true, cell: (bond) => shown(bond.requiredAssets) },
           { title: words.unbonding, isFigure: true, cell: (bond) => shown(bond.unbondingAssets) },
-          { title: words.cover, isFigure: true, cell: (bond) => shown(bond.coverAssets) },
-          {
-            title: words.creditors,
-            cell: ({ covers }) =>
-              covers.map(({ coverIndex, assets, creditor }) => (
-                <div key={coverIndex}>
-                  {creditor === null ? (
-                    words.lienCreditor
-                  ) : BigInt(creditor) === 0n ? (
-                    words.ruledCreditor
-                  ) : (
-                    <AddressText value={creditor} />
-                  )}{" "}
-                  {shown(assets)}
-                </div>
-              )),
-          },
           { title: words.slashed, isFigure: true, cell: (bond) => shown(bond.slashedAssets) },
           {
             title: words.state,

@@ -11,7 +11,7 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { Bare, useBareText } from "./amounts.tsx";
 import { answerWords } from "./answerWords.ts";
 import { earningsOf, isNothing, keepNextYear, knownSum, ownShares, PAYMENT_PARTS, sumPayments } from "./figures.ts";
-import { listTranches, listVaults, type Books } from "./holdings.ts";
+import { findMarket, listTranches, listVaults, sumRepaying, type Books } from "./holdings.ts";
 import type { Coming } from "./useComing.ts";
 
 /** The colour tokens of a payment's parts. */
@@ -71,7 +71,9 @@ function Owned({ books, of }: AnswerProps) {
     listVaults(books).filter(({ valueAssets }) => valueAssets !== "0").length +
     loans.filter(({ supplyAssets }) => supplyAssets !== "0").length;
   const loanCount = loans.filter(({ borrowAssets }) => borrowAssets !== "0").length + facilityLoans.length;
-  const hasClaim = of.claimableAssets !== "0";
+  const repayingAssets = sumRepaying(books.portfolio, of.asset);
+  const readyAssets = BigInt(of.claimableAssets) - repayingAssets;
+  const hasClaim = readyAssets > 0n;
   return (
     <Vital
       title={words.own}
@@ -93,7 +95,9 @@ function Owned({ books, of }: AnswerProps) {
           label={words.invested}
           assets={knownSum([of.classAssets, of.vaultAssets, of.lentAssets], of.assetDecimalCount)}
         />
-        {hasClaim && <Line label={words.claimable} assets={of.claimableAssets} />}
+        {of.heldAssets !== "0" && <Line label={words.heldMoney} assets={of.heldAssets} />}
+        {hasClaim && <Line label={words.claimable} assets={readyAssets} />}
+        {repayingAssets > 0n && <Line label={words.repaying} assets={repayingAssets} />}
         {loanCount > 0 && <Line label={words.debt} assets={-owedAssets} tone="owed" />}
       </dl>
     </Vital>
@@ -155,7 +159,7 @@ function Next({ books, of, coming: { isLoading, payments, notes } }: AnswerProps
   if (isLoading)
     return <Vital title={words.next} figure={<Loading lineCount={1} />} scope={<Loading lineCount={1} />} />;
   const debts = loans.filter(({ borrowAssets }) => borrowAssets !== "0");
-  const costAssets = sum(debts.map((loan) => (BigInt(loan.borrowAssets) * BigInt(loan.borrowRateBps)) / BPS));
+  const costAssets = sum(debts.map((loan) => (BigInt(loan.countedDebtAssets) * BigInt(loan.borrowRateBps)) / BPS));
   const cost =
     costAssets > 0n && stressed(words.loansCost(text(costAssets, true), debts.length), text(costAssets, true));
   const [next] = payments;
@@ -192,6 +196,7 @@ function Next({ books, of, coming: { isLoading, payments, notes } }: AnswerProps
           {notes.has("arrears") && <b className="bad">{words.mayNotCome}</b>}
           {(notes.has("failed") || notes.has("unscheduled")) && <b className="bad">{words.incomplete}</b>}
           {stressed(words.inAYear(year), year)}
+          {debts.some((loan) => findMarket(books, loan)?.isOlder !== true) && words.toLoan}
           {cost}
         </>
       }

@@ -1,5 +1,4 @@
-import { MARKET_TITLES } from "../../../server/actions/lending/markets.ts";
-import { claimAllPlan, repayableLoans, repayAllPlan } from "../../../server/actions/shares/claimAll.ts";
+import { claimAllPlan } from "../../../server/actions/shares/claimAll.ts";
 import { sum } from "../../../server/protocol/bigints.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { Position } from "../../../server/schemas/money.ts";
@@ -7,26 +6,27 @@ import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { amountText, dateText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
+import { useDefaults } from "../../parts/loans/useDefaults.ts";
 import { useTrancheTitle } from "../../parts/tranche/useTrancheTitle.ts";
 import { arrearsWords } from "../../words/arrears.ts";
 import { dealWords } from "../../words/deal.ts";
-import { listClaims, listTranches, type Books } from "./holdings.ts";
+import { listClaims, listDebtFree, listLentFacilities, listTranches, type Books } from "./holdings.ts";
 import { LoanTask } from "./LoanTask.tsx";
 import { portfolioWords } from "./portfolioWords.ts";
 import { TaskLink, TaskRow, useTaskAmount } from "./TaskRow.tsx";
-import { judgeLoan, listTasks } from "./tasks.ts";
+import { listTasks } from "./tasks.ts";
 import { taskWords } from "./taskWords.ts";
 
 /** What the account should do or know now, the worst first. Without a task there is no card. */
 export function Attention({ books }: { books: Books }) {
   const words = useWords(taskWords);
   const { refund } = useWords(portfolioWords);
-  const tasks = listTasks(books);
+  const tasks = listTasks(books, useDefaults(listLentFacilities(books)));
   if (tasks.length === 0) return null;
   return (
     <section className="card section attention" aria-label={words.attention}>
       {tasks.map((task) => {
-        if ("loan" in task) return <LoanTask key={task.loan.marketId} books={books} {...task} />;
+        if ("loan" in task) return <LoanTask key={task.kind + task.loan.marketId} books={books} task={task} />;
         if ("position" in task) return <SharesTask key={task.kind + task.position.token} {...task} />;
         if (task.kind === "claim") return <ClaimTask key={task.kind} books={books} />;
         if (!("facility" in task))
@@ -98,14 +98,12 @@ function SharesTask({ kind, position }: { kind: "frozen" | "price"; position: Po
   );
 }
 
-/** All money that is ready. Claiming the payments of pledged shares weakens their loan, so repaying comes first. */
+/** All money that is ready. */
 function ClaimTask({ books }: { books: Books }) {
   const words = useWords(taskWords);
-  const { language } = useLanguage();
   const { portfolio } = books;
   const amount = useTaskAmount(portfolio);
   const titleOf = useTrancheTitle();
-  const repayable = repayableLoans(portfolio.loans);
   const inEachToken = (parts: (readonly [token: string, assets: bigint | string])[]) =>
     [...Map.groupBy(parts, ([token]) => token)]
       .map(([token, own]) => amount(sum(own.map(([, assets]) => BigInt(assets))), token))
@@ -114,25 +112,13 @@ function ClaimTask({ books }: { books: Books }) {
   const payers = listTranches(books)
     .filter(({ readyAssets }) => readyAssets > 0n)
     .map(({ position }) => titleOf(position.token) ?? position.facilityName);
-  // A loan that has a task of its own has this button there.
-  const offersRepayment = repayable.length > 1 || repayable.some((loan) => judgeLoan(loan) === undefined);
-  const repay = planned(MARKET_TITLES.repayFromIncome[language], (context) => repayAllPlan(context, repayable));
+  const claimable = { ...portfolio, loans: listDebtFree(portfolio.loans) };
   return (
     <TaskRow
       title={words.ready(inEachToken(ready), ready.length)}
-      actions={
-        <>
-          {offersRepayment && <ActionButton action={repay} />}
-          <ActionButton
-            action={planned(words.claimAll, (context) => claimAllPlan(context, portfolio))}
-            variant={repayable.length > 0 || portfolio.loans.some(judgeLoan) ? "default" : "filled"}
-          />
-        </>
-      }
+      actions={<ActionButton action={planned(words.claimAll, (context) => claimAllPlan(context, claimable))} />}
     >
       {payers.length > 0 && words.paymentsOf(payers.join(words.comma))}
-      {repayable.length > 0 &&
-        words.canRepay(inEachToken(repayable.map((loan) => [loan.asset, loan.incomeAssets])), repayable.length)}
     </TaskRow>
   );
 }

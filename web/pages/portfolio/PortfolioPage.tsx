@@ -39,24 +39,27 @@ export default function PortfolioPage() {
   );
 }
 
-/** The facilities and markets that describe the holdings; undefined until both have been read or have failed. */
-function useLists(): Omit<Books, "portfolio"> | undefined {
+/** The facilities and markets that describe the holdings; undefined until all have been read or have failed. */
+function useLists(address: string): Omit<Books, "portfolio"> | undefined {
   const facilities = useWholeList("/v1/facilities", "after", { query: { limit: 200 } });
   const markets = useWholeList("/v1/markets", "after", { query: { limit: 200 } });
+  const positions = useWholeList("/v1/accounts/:address/positions", "after", { params: { address } });
   // A list that failed is loading again with each block, and the page must not go blank each time.
   const [wereRead, setRead] = useState(false);
-  const areRead = [facilities, markets].every(
+  const areRead = [facilities, markets, positions].every(
     (list) => list.problem !== undefined || !(list.isLoading || list.hasMore),
   );
   if (areRead && !wereRead) setRead(true);
-  return wereRead ? { facilities: facilities.data ?? [], markets: markets.data ?? [] } : undefined;
+  return wereRead
+    ? { facilities: facilities.data ?? [], markets: markets.data ?? [], marketPositions: positions.data ?? [] }
+    : undefined;
 }
 
 function Own({ account }: { account: string }) {
   const words = useWords(portfolioWords);
   const { language } = useLanguage();
   const { currencies = [] } = useCoins();
-  const lists = useLists();
+  const lists = useLists(account);
   const [method, setMethod] = useState<BasisMethod>("fifo");
   const params = { address: account };
   // The usual answer stands in while that of another method loads, so that the page keeps its place.

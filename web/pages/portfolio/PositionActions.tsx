@@ -11,6 +11,7 @@ import { useModules } from "../../api/modules.ts";
 import { useWords } from "../../language.tsx";
 import { tradeHref } from "../../parts/tranche/tradeHref.ts";
 import { ownShares, type Loan } from "./figures.ts";
+import { listDebtFree } from "./holdings.ts";
 import { portfolioWords } from "./portfolioWords.ts";
 
 interface TrancheProps {
@@ -29,11 +30,11 @@ export function TrancheActions({ position, markets, loans, hasClaim }: TranchePr
   const isLending = useModules().isOpen("lending");
   const isLive = facility !== undefined && facility.state !== "Closed" && valueState !== "Escrow";
   const canSell = isLive && shares !== "0" && tradeRefusalOf(facility, facility.classes[classIndex]!) === undefined;
-  const offered = markets.filter(({ isInDeployment }) => isInDeployment);
+  const offered = markets.filter(({ isInDeployment, isWindingUp }) => isInDeployment && !isWindingUp);
   const canBorrow = isLive && isLending && offered.length > 0 && ownShares(position) > 0n;
   return (
     <>
-      {hasClaim && <ClaimButton symbol={symbol} of={{ positions: [position], loans }} />}
+      {hasClaim && <ClaimButton symbol={symbol} of={{ positions: [position], loans: listDebtFree(loans) }} />}
       {canSell && <To href={tradeHref(facility.address, classIndex, { side: "sell" })} text={words.sell} />}
       {canBorrow && <To href={offered.length === 1 ? `/markets/${offered[0]!.id}` : "/markets"} text={words.borrow} />}
       {facility?.state === "Refunding" && <To href={`/facilities/${facility.address}`} text={words.refund} />}

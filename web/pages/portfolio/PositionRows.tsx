@@ -1,23 +1,23 @@
-import { Badge, Table, Text } from "@mantine/core";
+import { Table, Text } from "@mantine/core";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import type { Weighted } from "../../../server/model/netValue.ts";
 import { WAD } from "../../../server/protocol/units.ts";
 import type { FacilityLoan } from "../../../server/schemas/money.ts";
-import { percentExactText, percentUpText } from "../../../server/wording/ratios.ts";
 import { StateBadge } from "../../components/Badges.tsx";
 import { useMoney } from "../../components/Money.tsx";
 import { When } from "../../components/When.tsx";
-import { amountText, bpsOfWad, percentText, priceText } from "../../format.ts";
+import { amountText, dateText, percentText, priceText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
+import { stateWords } from "../../parts/loans/stateWords.ts";
 import { ProspectText } from "../../parts/tranche/ProspectText.tsx";
 import { useTrancheTitle } from "../../parts/tranche/useTrancheTitle.ts";
 import { Bare, useBareText } from "./amounts.tsx";
 import { ownShares, type Loan, type VaultPosition } from "./figures.ts";
-import { findMarket, type Books, type HeldTranche } from "./holdings.ts";
+import { findMarket, findMarketPosition, type Books, type HeldTranche } from "./holdings.ts";
 import { portfolioWords } from "./portfolioWords.ts";
 import { To, TrancheActions } from "./PositionActions.tsx";
-import { isTroubled, judgeLoan, measureLoan } from "./tasks.ts";
+import { isTroubled } from "./tasks.ts";
 import type { Prospects } from "./useProspects.ts";
 
 export const FIGURE_COLUMNS = ["cost", "value", "yearly", "inDefault"] as const;
@@ -197,23 +197,42 @@ function useCollateralName({ books, of }: MarketProps): string {
 }
 
 export function LentRow({ prospects, ...props }: MarketProps & { prospects: Prospects }) {
-  const words = useWords(portfolioWords);
-  const { marketId, supplyAssets } = props.of;
+  const [words, states] = [useWords(portfolioWords), useWords(stateWords)];
+  const { language } = useLanguage();
+  const text = useBareText();
+  const { marketId, supplyAssets, cashAssets, collectedAssets, isWindingUp } = props.of;
+  const repaidAt = findMarketPosition(props.books, props.of)?.outlook?.repaidAt;
+  const rest =
+    repaidAt === undefined
+      ? words.restUnknown
+      : repaidAt === null
+        ? words.restShort
+        : words.restBy(dateText(repaidAt, language, "month"));
   return (
     <Row
       title={<Link href={`/markets/${marketId}?tab=lend`}>{words.moneyLent}</Link>}
-      note={words.lentAgainst(useCollateralName(props))}
+      note={
+        <>
+          {words.lentAgainst(useCollateralName(props))}
+          {isWindingUp ? words.inWindUp(text(collectedAssets), text(cashAssets)) : words.canTake(text(cashAssets))}
+          {!isWindingUp && cashAssets !== supplyAssets && rest}
+        </>
+      }
       value={<Bare assets={supplyAssets} />}
       {...showProspect(prospects.get(marketId))}
-      actions={<To href={`/markets/${marketId}?tab=lend&withdraw`} text={words.withdraw} />}
+      {...(isWindingUp && { yearly: "—" })}
+      actions={
+        <To href={`/markets/${marketId}?tab=lend&withdraw`} text={isWindingUp ? states.collect : words.withdraw} />
+      }
     />
   );
 }
 
 /** A loan in a market, or shares that are pledged there without one. */
 export function LoanRow({ books, of }: MarketProps) {
-  const words = useWords(portfolioWords);
+  const [words, states] = [useWords(portfolioWords), useWords(stateWords)];
   const { language } = useLanguage();
+  const text = useBareText();
   const [name, href] = [useCollateralName({ books, of }), `/markets/${of.marketId}`];
   if (of.borrowAssets === "0")
     return (
@@ -223,23 +242,24 @@ export function LoanRow({ books, of }: MarketProps) {
         actions={<To href={`${href}?tab=repay`} text={words.takeBack} />}
       />
     );
-  const [market, state] = [findMarket(books, of), judgeLoan(of)];
-  const ltvBps = measureLoan(of, market);
-  const limit = market === undefined ? words.unknown : percentExactText(bpsOfWad(market.params.lltv));
+  const repaidAt = findMarketPosition(books, of)?.course?.repaidAt;
+  const end =
+    repaidAt === undefined
+      ? words.endUnknown
+      : repaidAt === null
+        ? words.notRepaid
+        : words.repaidIn(dateText(repaidAt, language, "month"));
   return (
     <Row
-      title={
+      title={<Link href={href}>{words.loan}</Link>}
+      note={
         <>
-          <Link href={href}>{words.loan}</Link>{" "}
-          {state !== undefined && (
-            <Badge color={state === "over" || state === "tight" ? "red" : "yellow"} className="badge">
-              {words.loanStates[state]}
-            </Badge>
-          )}
+          {words.loanTerms(name)}
+          {findMarket(books, of)?.isOlder === true ? states.older : end}
+          {of.countedDebtAssets !== of.borrowAssets && words.countedUpTo(text(of.borrowAssets))}
         </>
       }
-      note={words.loanTerms(name, ltvBps === null ? words.unknown : percentUpText(ltvBps, 1), limit)}
-      value={<Bare assets={-BigInt(of.borrowAssets)} />}
+      value={<Bare assets={-BigInt(of.countedDebtAssets)} />}
       yearly={words.costs(percentText(of.borrowRateBps, language))}
       inDefault={<span className="dim">{words.stillOwed}</span>}
       actions={<To href={`${href}?tab=repay`} text={words.repay} />}

@@ -11,7 +11,7 @@ import { useWords } from "../../language.tsx";
 import { lendWords } from "../../parts/loans/lendWords.ts";
 import { ProspectText } from "../../parts/tranche/ProspectText.tsx";
 import { Bare, useBareText } from "./amounts.tsx";
-import { listTranches, listVaults, type Books } from "./holdings.ts";
+import { hasDeposit, listTranches, listVaults, sumRepaying, type Books } from "./holdings.ts";
 import { portfolioWords } from "./portfolioWords.ts";
 import { FacilityLoanRow, FIGURE_COLUMNS, LentRow, LoanRow, Lost, Row, TrancheRow, VaultRow } from "./PositionRows.tsx";
 import { useProspects, type Prospects } from "./useProspects.ts";
@@ -27,17 +27,21 @@ export function PositionsTable({ books, of, claimsApart }: TableProps & { claims
   const [words, lend] = [useWords(portfolioWords), useWords(lendWords)];
   const prospects = useProspects(books.portfolio);
   const { loans, facilityLoans = [] } = books.portfolio;
-  const lent = loans.filter(({ supplyAssets }) => supplyAssets !== "0");
+  const lent = loans.filter(hasDeposit);
   const pledged = loans.filter((loan) => loan.borrowAssets !== "0" || loan.collateralShares !== "0");
   const owes = of.debtAssets !== "0" || of.facilityDebtAssets !== "0";
+  const repayingAssets = sumRepaying(books.portfolio, of.asset);
+  const readyAssets = BigInt(of.claimableAssets) - repayingAssets;
   const held = { prospects, claimsApart };
   const rows = [
     ...listTranches(books).map((one) => <TrancheRow key={one.position.token} of={one} {...held} />),
     ...listVaults(books).map((one) => <VaultRow key={one.asset} of={one} prospects={prospects} />),
     ...lent.map((one) => <LentRow key={`lent ${one.marketId}`} books={books} of={one} prospects={prospects} />),
-    of.claimableAssets !== "0" && (
-      <Row key="claim" title={words.claimable} value={<Bare assets={of.claimableAssets} />} />
+    of.heldAssets !== "0" && (
+      <Row key="held" title={words.heldMoney} note={words.heldNote} value={<Bare assets={of.heldAssets} />} />
     ),
+    readyAssets > 0n && <Row key="claim" title={words.claimable} value={<Bare assets={readyAssets} />} />,
+    repayingAssets > 0n && <Row key="repaying" title={words.repaying} value={<Bare assets={repayingAssets} />} />,
     ...pledged.map((one) => <LoanRow key={one.marketId} books={books} of={one} />),
     ...facilityLoans.map((one) => <FacilityLoanRow key={one.facility} of={one} />),
   ].filter((row) => row !== false);

@@ -11,13 +11,12 @@ interface TaskRowProps {
   title: string;
   /** Without a tone, the row is about money that waits. */
   tone?: "warn" | "bad";
-  gauge?: ReactNode;
   actions?: ReactNode;
   children: ReactNode;
 }
 
 /** One thing that needs attention: what it is, why it matters, and what to do. */
-export function TaskRow({ title, tone, gauge, actions, children }: TaskRowProps) {
+export function TaskRow({ title, tone, actions, children }: TaskRowProps) {
   return (
     <div className="task" data-tone={tone}>
       <span className="disc">
@@ -27,7 +26,6 @@ export function TaskRow({ title, tone, gauge, actions, children }: TaskRowProps)
         <h2>{title}</h2>
         <p className="dim">{children}</p>
       </div>
-      {gauge}
       {actions !== undefined && <div className="task-actions">{actions}</div>}
     </div>
   );

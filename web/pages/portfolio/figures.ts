@@ -63,7 +63,7 @@ export function earningsOf(
     interest: BigInt(total?.interestAssets ?? 0),
     realised: lacksGain ? null : sum(both.map(({ realisedAssets }) => BigInt(realisedAssets))),
     unrealised: lacksCost || total?.valueAssets === null ? null : sum(changes),
-    lending: BigInt(wealth.marketInterestAssets),
+    lending: wealth.marketInterestAssets === null ? null : BigInt(wealth.marketInterestAssets),
   };
   const amounts = Object.values(parts);
   return {

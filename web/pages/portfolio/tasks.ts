@@ -1,38 +1,20 @@
-import { toneOf } from "../../../server/actions/lending/markets.ts";
-import { ltvBpsOf } from "../../../server/protocol/cover.ts";
-import { WAD } from "../../../server/protocol/units.ts";
+import { repayableLoans } from "../../../server/actions/shares/claimAll.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
-import type { Market } from "../../../server/schemas/markets.ts";
 import type { Position } from "../../../server/schemas/money.ts";
+import { findDepositAlarm, type Defaults, type DepositAlarm } from "../../parts/loans/trouble.ts";
 import { ownShares, type Loan } from "./figures.ts";
-import { findMarket, listClaims, listTranches, type Books } from "./holdings.ts";
+import { findMarket, listClaims, listLentFacilities, listTranches, type Books } from "./holdings.ts";
 
 // What in a portfolio needs its owner's attention.
 
-/** A loan without a price counts as a warning, because nobody knows how far it is from its limit. */
-export type LoanState = "unpriced" | "near" | "tight" | "over";
-
 export type Task =
-  | { readonly kind: "loan"; readonly loan: Loan; readonly state: LoanState }
+  | { readonly kind: "held" | "sweep" | "windUp"; readonly loan: Loan }
+  | { readonly kind: "alarm"; readonly loan: Loan; readonly alarm: DepositAlarm }
   | { readonly kind: "trouble" | "refund"; readonly facility: Facility }
   | { readonly kind: "frozen" | "price"; readonly position: Position }
   | { readonly kind: "unchecked" | "claim" };
 
-const WORST_FIRST = ["over", "tight", "trouble", "near", "unpriced", "frozen", "unchecked", "price", "refund", "claim"];
-
-/** How close a loan is to its limit; undefined if it is far away, or has no debt. */
-export function judgeLoan({ borrowAssets, healthWad }: Loan): LoanState | undefined {
-  if (borrowAssets === "0") return undefined;
-  if (healthWad === null) return "unpriced";
-  if (BigInt(healthWad) < WAD) return "over";
-  const tone = toneOf({ healthWad: BigInt(healthWad) });
-  return tone && (tone === "warn" ? "near" : "tight");
-}
-
-/** A loan's loan to value; null without a price or its market, and if the collateral is worth nothing. */
-export function measureLoan({ healthWad }: Loan, market: Market | undefined): number | null {
-  return market === undefined ? null : ltvBpsOf(BigInt(market.params.lltv), BigInt(healthWad ?? 0));
-}
+const WORST_FIRST = ["alarm", "trouble", "windUp", "frozen", "unchecked", "price", "held", "refund", "sweep", "claim"];
 
 /** Whether a facility is behind with its payments, or is being wound down. */
 export function isTroubled({ state, arrears, unwoundAt }: Facility): boolean {
@@ -41,20 +23,32 @@ export function isTroubled({ state, arrears, unwoundAt }: Facility): boolean {
 }
 
 /** The tasks of a portfolio, the worst first. */
-export function listTasks(books: Books): Task[] {
+export function listTasks(books: Books, defaults: Defaults): Task[] {
   const { loans, facilityLoans = [] } = books.portfolio;
   const held = listTranches(books).filter(({ position }) => ownShares(position) > 0n);
   const stakes = new Set([
     ...held.map(({ position }) => position.facility),
     ...facilityLoans.map(({ facility }) => facility),
-    ...loans.filter(({ supplyAssets }) => supplyAssets !== "0").map((loan) => findMarket(books, loan)?.facility),
+    ...listLentFacilities(books).map(({ address }) => address),
   ]);
   const facilities = books.facilities.filter(({ address }) => stakes.has(address));
-  const isUnchecked = held.some(({ facility }) => facility === undefined);
+  const lent = loans
+    .filter(({ supplyAssets }) => supplyAssets !== "0")
+    .map((loan) => {
+      const market = findMarket(books, loan);
+      return { loan, market, facility: facilities.find(({ address }) => address === market?.facility) };
+    });
+  const isUnchecked = [...held, ...lent.filter(({ market }) => market?.facility !== null)].some(
+    ({ facility }) => facility === undefined,
+  );
   const tasks: (Task | false)[] = [
-    ...loans.map((loan): Task | false => {
-      const state = judgeLoan(loan);
-      return state !== undefined && { kind: "loan", loan, state };
+    ...loans.map((loan): Task | false => loan.heldAssets !== "0" && { kind: "held", loan }),
+    ...repayableLoans(loans).map((loan): Task => ({ kind: "sweep", loan })),
+    ...lent.map(({ loan, facility }): Task | false => {
+      if (loan.isWindingUp) return { kind: "windUp", loan };
+      const alarm = facility && findDepositAlarm(facility, defaults);
+      // Arrears have the facility's own task.
+      return alarm !== undefined && alarm !== "arrears" && { kind: "alarm", loan, alarm };
     }),
     ...facilities.map((facility): Task | false =>
       facility.state === "Refunding"
@@ -69,6 +63,6 @@ export function listTasks(books: Books): Task[] {
     isUnchecked && { kind: "unchecked" },
     listClaims(books).length > 0 && { kind: "claim" },
   ];
-  const rank = (task: Task) => WORST_FIRST.indexOf(task.kind === "loan" ? task.state : task.kind);
+  const rank = (task: Task) => WORST_FIRST.indexOf(task.kind);
   return tasks.filter((task) => task !== false).sort((one, other) => rank(one) - rank(other));
 }

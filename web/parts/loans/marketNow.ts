@@ -1,19 +1,29 @@
-import { chainTimeAt } from "../../../server/actions/action.ts";
+import type { ActionContext } from "../../../server/actions/action.ts";
 import { totalsOf } from "../../../server/actions/lending/lendersLoss.ts";
 import type { MarketPlace } from "../../../server/actions/lending/marketNow.ts";
-import { isUnhealthy, rangeOf, saleOf, type Sale } from "../../../server/model/liquidation.ts";
-import type { MarketPosition, MarketPrice, MarketTotals } from "../../../server/model/market.ts";
+import type { MarketPosition, MarketState, MarketTotals } from "../../../server/model/market.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
-import { collateralPrices, flagOf } from "../../../server/protocol/financing/collateralSale.ts";
 import { marketId } from "../../../server/protocol/marketId.ts";
-import type { Chain } from "../../wallet/chain.ts";
+
+export interface MarketFigures {
+  readonly totals: MarketTotals;
+  readonly state: MarketState;
+}
 
 /** The API's figures of a market as numbers. */
-export function marketOf(market: Market): { totals: MarketTotals; price: MarketPrice } {
-  const { params, priceScaled } = market;
+export function parseMarket(market: Market, nowAt: bigint): MarketFigures {
+  const { params, priceScaled, isBorrowingPaused, isWindingUp, isOlder } = market;
   return {
     totals: totalsOf(market),
-    price: { price: priceScaled === null ? null : BigInt(priceScaled), lltvWad: BigInt(params.lltv) },
+    state: {
+      price: priceScaled === null ? null : BigInt(priceScaled),
+      lltvWad: BigInt(params.lltv),
+      nowAt,
+      aliveAt: BigInt(market.aliveAt ?? 0),
+      isBorrowingPaused,
+      isWindingUp,
+      isOlder,
+    },
   };
 }
 
@@ -23,44 +33,27 @@ export interface OwnMarket {
   incomeAssets: bigint;
   cashAssets: bigint;
   walletShares: bigint;
-  flaggedAt: bigint;
-  /** The offer of a flagged position's collateral, or that it is healthy again. Undefined if neither is known. */
-  sale?: Sale | "healthy" | undefined;
 }
 
 /** Reads the account's position and balances at the newest block. */
-export async function ownMarket(chain: Chain, market: Market): Promise<OwnMarket> {
+export async function ownMarket(
+  chain: Pick<ActionContext, "contracts" | "account">,
+  market: Market,
+): Promise<OwnMarket> {
   const { id, params } = placeOf(market);
   const { markets, classToken } = chain.contracts;
   const { account } = chain;
-  const [{ supplyShares, borrowShares, collateralShares }, incomeAssets, cashAssets, walletShares, flaggedAt] =
-    await Promise.all([
-      markets.position(id, account),
-      markets.claimableIncome(params, account),
-      classToken(params.loanToken).balanceOf(account),
-      classToken(params.collateralToken).balanceOf(account),
-      markets.flaggedAt(id, account),
-    ]);
-  const position = { supplyShares, borrowShares, collateralShares };
-  return {
-    position,
-    incomeAssets,
-    cashAssets,
-    walletShares,
-    flaggedAt,
-    sale: flaggedAt > 0n ? await ownSale(chain, market, position) : undefined,
-  };
-}
-
-async function ownSale(chain: Chain, market: Market, position: MarketPosition): Promise<OwnMarket["sale"]> {
-  const { id, params } = placeOf(market);
-  const prices = await collateralPrices(chain.contracts, params);
-  if (prices === null) return undefined;
-  const { totals } = marketOf(market);
-  if (!isUnhealthy(totals, position, prices.exitPrice, params.lltv)) return "healthy";
-  if (!market.takesBids) return undefined;
-  const [flag, nowAt] = await Promise.all([flagOf(chain.contracts, id, chain.account), chainTimeAt(chain)]);
-  return saleOf(rangeOf(prices, totals, position), params.lltv, flag, nowAt);
+  const [held, [heldAssets, borrowedAt], collectedAssets, incomeAssets, cashAssets, walletShares] = await Promise.all([
+    markets.position(id, account),
+    market.isOlder ? ([0n, 0n] as const) : markets.heldLoan(id, account),
+    market.isWindingUp ? markets.collectedAssets(id, account) : 0n,
+    markets.claimableIncome(params, account),
+    classToken(params.loanToken).balanceOf(account),
+    classToken(params.collateralToken).balanceOf(account),
+  ]);
+  const { supplyShares, borrowShares, collateralShares } = held;
+  const position = { supplyShares, borrowShares, collateralShares, heldAssets, borrowedAt, collectedAssets };
+  return { position, incomeAssets, cashAssets, walletShares };
 }
 
 /** The market as the contract and the actions take it. Its id is computed, so that a plan reads what it signs. */

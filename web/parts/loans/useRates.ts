@@ -1,16 +1,14 @@
 import { useDebouncedValue } from "@mantine/hooks";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
-import { readLendersLoss } from "../../../server/actions/lending/lendersLoss.ts";
 import { marketNow, rateAfterWad } from "../../../server/actions/lending/marketNow.ts";
 import { yearlyRatesOf, type MarketTotals } from "../../../server/model/market.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
-import { pageApi } from "../../action/portalApi.ts";
-import { pacedInterval, SCENARIO_KEY } from "../../api/pace.ts";
+import { pacedInterval } from "../../api/pace.ts";
 import { useChainReader } from "../../wallet/useChain.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { placeOf } from "./marketNow.ts";
 
-const TYPING_MS = 200;
+export const TYPING_MS = 200;
 /** The API keeps a facility's scenarios for a minute, so a query that needs them does not follow each block. */
 export const SCENARIO_ASKING = { staleTime: 60_000, refetchInterval: pacedInterval(60_000), retry: 1 };
 
@@ -22,7 +20,7 @@ export function useRatesAfter(market: Market, total: "totalBorrowAssets" | "tota
   const readChain = useChainReader();
   const { isOnChain } = useWallet();
   const [assets] = useDebouncedValue(addedAssets, TYPING_MS);
-  const canRead = readChain !== undefined && isOnChain === true && market.isInDeployment;
+  const canRead = readChain !== undefined && isOnChain === true && market.isInDeployment && !market.isOlder;
   const { data, isPlaceholderData, isLoading } = useQuery({
     queryKey: ["rates", market.id, market.borrowRateBps, total, String(assets)],
     queryFn: () =>
@@ -51,15 +49,3 @@ export function useRatesAfter(market: Market, total: "totalBorrowAssets" | "tota
 }
 
 export type Rates = ReturnType<typeof useRatesAfter>;
-
-/** The lenders' loss in a default: undefined while it is read, and null if it is not known. */
-export function useLendersLoss(market: Market) {
-  const { id, totalBorrowShares, totalCollateralShares, priceScaled } = market;
-  // All positions are read, so not with each block, but when a loan changes.
-  const { data, isError } = useQuery({
-    queryKey: [SCENARIO_KEY, "lenders' loss", id, totalBorrowShares, totalCollateralShares, priceScaled === null],
-    queryFn: () => readLendersLoss(pageApi, market),
-    ...SCENARIO_ASKING,
-  });
-  return isError ? null : data;
-}

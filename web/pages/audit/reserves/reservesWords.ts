@@ -46,7 +46,7 @@ export const reservesWords = withLabels({
       markets: "money that is not lent out",
       vault: "cash and redemptions",
       compute: "prepaid hours and bids",
-      bonds: "performance deposits and covers",
+      bonds: "performance deposits",
       disputes: "stakes of both sides",
     },
     part: {
@@ -60,6 +60,7 @@ export const reservesWords = withLabels({
       prepaid: "Rent paid in advance",
       uncollected: "Paid, and waiting for its payee",
       lendable: "Lenders’ money that is not borrowed",
+      held: "Held money of loans",
       collateralIncome: "Income of pledged shares",
       cash: "Depositors’ cash",
       redemptions: "Redemptions to claim",
@@ -112,7 +113,7 @@ export const reservesWords = withLabels({
       markets: "貸し出されていない資金",
       vault: "現金と償還金",
       compute: "前払金と入札",
-      bonds: "履行保証金と補償",
+      bonds: "履行保証金",
       disputes: "双方の供託金",
     },
     part: {
@@ -126,6 +127,7 @@ export const reservesWords = withLabels({
       prepaid: "前払賃料",
       uncollected: "受取人が未回収の資金",
       lendable: "借り入れられていない貸し手の資金",
+      held: "留保中の借入金",
       collateralIncome: "担保の収益",
       cash: "預入者の現金",
       redemptions: "未受取の償還金",

@@ -19,11 +19,12 @@ async function readPledges({ contracts: { markets }, deployment, account }: Chai
     .flatMap((facility) => facility.markets)
     .filter(({ collateralToken }) => collateralToken === token)
     .map(async ({ id, ...params }) => {
-      const [{ collateralShares }, incomeAssets] = await Promise.all([
+      const [{ collateralShares, borrowShares }, incomeAssets] = await Promise.all([
         markets.position(id, account),
         markets.claimableIncome(params, account),
       ]);
-      return { id, collateralShares, incomeAssets };
+      // Beside a debt the payments are not to claim, because they repay it.
+      return { id, collateralShares, incomeAssets: borrowShares === 0n ? incomeAssets : 0n };
     });
   return (await Promise.all(pledges)).filter((one) => one.collateralShares + one.incomeAssets > 0n);
 }
