@@ -262,32 +262,35 @@ export const ISSUE_DETAILS: Readonly<Record<number, IssueDetails>> = {
   },
   38: {
     place: "Markets.withdraw",
-    move: "A depositor withdraws at par after a lessee's default, and leaves its part of the loss to the others. The wind-up can begin four months later, and never while the facility is blocklisted.",
+    move: "A depositor withdraws at par after a lessee's default, and leaves its part of the loss to the others. The wind-up can begin four months later, and never while the facility is blocklisted. A holder can prepare for a fire by depositing its own loan, and neither the wait nor the pause stops that withdrawal.",
     bound: "the idle cash and the repayments until the wind-up",
     reason: "an earlier wind-up would let one late rent end a sound market",
     shownBy: [
       [LENDING_RISKS, "lets one depositor leave whole after a public default"],
+      [LENDING_RISKS, "has deposited its own loan"],
       [LENDING_RISKS, "never winds up while its facility is blocklisted"],
     ],
   },
   39: {
     place: "Markets.supply",
-    move: "The shares keep their price for about a week after a fire. A new deposit then buys a part of the loans at par, and an earlier depositor can leave with it.",
+    move: "A deposit buys a part of the loans at par while the shares have any price: for a week after a fire, and after a default until the facility stops performing. An earlier depositor can leave with it. The tools refuse a deposit in trouble that they can see, but not one from a saved batch.",
     bound: "that deposit",
-    reason: "the meters show a fire only after days",
+    reason: "the meters show a fire only after days, and an operator could steer any other price for deposits",
     shownBy: [
       [LENDING_RISKS, "takes deposits for a week after a fire"],
+      [LENDING_RISKS, "takes a deposit at par months after a default"],
       ["findings/multisig/staleBatches", "an earlier lender leaves with a deposit"],
     ],
   },
   40: {
     place: "ClassPrice.showAlive",
-    move: "An operator warns a borrower two hours before it removes the GPUs, or forges readings after a fire. The held money is then paid out.",
+    move: "An operator warns a borrower two hours before it removes the GPUs, or forges readings after a fire. The held money is then paid out. Lots count by cost, so a tenth of that can burn unseen, even if it is a new lot with most of the value.",
     bound: "the market's idle cash",
     reason: "only the operator's hosts measure, and it can wait out any delay",
     shownBy: [
       [LENDING_RISKS, "whose borrower knew two hours before"],
       [LENDING_RISKS, "whose operator forges the readings"],
+      [LENDING_RISKS, "because lots are weighted by cost"],
     ],
   },
   41: {
