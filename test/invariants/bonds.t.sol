@@ -21,7 +21,6 @@ contract BondsPlayer {
     MockLots public immutable lots;
     address public immutable treasury = address(0x7EA);
     address[ACCOUNTS] public accounts = [address(0xA11CE), address(0xB0B), address(0xCA401)];
-    bytes32[] public lossIds;
     uint256 public nowAt = 1e9;
     uint256 public faultCount;
     mapping(bytes4 verb => uint256) public doneCount;
@@ -103,40 +102,10 @@ contract BondsPlayer {
         uint256 taken = bonds.slash(bondId, faultId, asked, treasury, _account(who), bountyBps, burnBps);
         _check("more or less was taken than was there", taken == (asked < had ? asked : had));
         _check("a bond kept what was taken", bonds.slashableAssets(bondId) == had - taken);
-        lossIds.push(bonds.lossIdOf(bondId, faultId));
         try bonds.slash(bondId, faultId, 1, treasury, treasury, 0, 0) {
             _check("a fault was slashed twice", false);
         } catch {}
         ++doneCount[this.slash.selector];
-    }
-
-    function giveCover(uint8 which, uint8 who, uint64 assets, uint16 lastingSec) external {
-        vm.prank(_account(who));
-        bonds.giveCover(_lotId(which), 1 + (assets % 1e10), uint64(block.timestamp + 1 + lastingSec));
-        ++doneCount[this.giveCover.selector];
-    }
-
-    function meetLoss(uint256 which, uint8 coverCount) external {
-        if (lossIds.length == 0) return;
-        bytes32 lossId = lossIds[which % lossIds.length];
-        (, , , uint256 owed, ) = bonds.losses(lossId);
-        if (owed == 0) return;
-        uint256 met = bonds.meetLoss(lossId, coverCount % 4);
-        (, , , uint256 left, ) = bonds.losses(lossId);
-        _check("a loss was met by another sum", met + left == owed);
-        if (met > 0) ++doneCount[this.meetLoss.selector];
-    }
-
-    function endCover(uint8 which, uint8 coverIndex) external {
-        LotId lotId = _lotId(which);
-        uint256 count = bonds.coverCount(lotId);
-        if (count == 0) return;
-        Bonds.Cover memory cover = bonds.coverAt(lotId, coverIndex % count);
-        vm.prank(cover.insurer);
-        try bonds.endCover(lotId, coverIndex % count, cover.insurer) {
-            _check("a cover ended before its time", block.timestamp > cover.expiresAt + bonds.unbondingSec());
-            ++doneCount[this.endCover.selector];
-        } catch {}
     }
 
     function claim(uint8 who) external {
@@ -162,11 +131,7 @@ contract BondsPlayer {
     function owedAssets() external view returns (uint256 assets) {
         assets = bonds.burnedAssets() + bonds.claimableAssets(treasury);
         for (uint256 i; i < ACCOUNTS; ++i) assets += bonds.claimableAssets(accounts[i]);
-        for (uint8 i; i < LOTS; ++i) {
-            assets += bonds.slashableAssets(_bondId(i));
-            uint256 count = bonds.coverCount(_lotId(i));
-            for (uint256 j; j < count; ++j) assets += bonds.coverAt(_lotId(i), j).assets;
-        }
+        for (uint8 i; i < LOTS; ++i) assets += bonds.slashableAssets(_bondId(i));
     }
 
     /// @notice The worth of all stakes in a bond.
@@ -202,7 +167,7 @@ contract BondsPlayer {
     }
 }
 
-/// @title Bonds: balance ≥ stakes, those unbonding included, + cover + claims, after any sequence of calls.
+/// @title Bonds: balance ≥ stakes, those unbonding included, + claims, after any sequence of calls.
 contract BondsTest {
     BondsPlayer private _player;
 

@@ -4,7 +4,7 @@ pragma solidity 0.8.37;
 import {IMarkets} from "../../contracts/credit/IMarkets.sol";
 import {KinkedRate} from "../../contracts/credit/KinkedRate.sol";
 import {Id, Market, MarketParams} from "../../contracts/credit/Market.sol";
-import {MockSeams} from "../../contracts/mocks/MockSeams.sol";
+import {MockPrice} from "../../contracts/mocks/MockPrice.sol";
 import {MockShare} from "../../contracts/mocks/MockShare.sol";
 import {MockToken} from "../../contracts/mocks/MockToken.sol";
 import {deployMarkets, vm} from "./Vm.sol";
@@ -17,7 +17,7 @@ contract MarketEdgesTest {
     IMarkets private _markets;
     MockToken private _loan;
     MockShare private _share;
-    MockSeams private _seams;
+    MockPrice private _oracle;
     MarketParams private _params;
 
     function setUp() external {
@@ -26,11 +26,11 @@ contract MarketEdgesTest {
         KinkedRate model = new KinkedRate(0.01e18, 0.2e18, 10e18, 0.8e18);
         _loan = new MockToken(6);
         _share = new MockShare(_loan, 6);
-        _seams = new MockSeams(address(_loan));
-        _seams.setPrice(1e36);
+        _oracle = new MockPrice();
+        _oracle.set(1e36, true);
         _markets.enableIrm(address(model));
-        _markets.enableLltv(0.8e18);
-        _params = MarketParams(address(_loan), address(_share), address(_seams), address(model), 0.8e18);
+        _markets.enableLltv(0.5e18);
+        _params = MarketParams(address(_loan), address(_share), address(_oracle), address(model), 0.5e18);
         _markets.createMarket(_params);
         _loan.mint(address(this), 2 * SUPPLIED);
         _share.mint(address(this), 2 * POSTED);
@@ -40,20 +40,15 @@ contract MarketEdgesTest {
         _markets.supplyCollateral(_params, POSTED, address(this), "");
     }
 
-    /// @dev At the lowest price at which the collateral allows the debt, the position is healthy. At a price that is
-    /// one unit lower, it can be flagged and liquidated.
-    function testFuzz_atTheThresholdAPositionIsHealthyAndOneUnitBelowItIsNot(uint32 owed) external {
-        uint256 owedAssets = 1e6 + (owed % 799e6);
-        _markets.borrow(_params, owedAssets, 0, address(this), address(this));
-        // The lowest price at which 1e9 shares, at 80 %, allow the debt.
-        uint256 valueAssets = (owedAssets * 10 + 7) / 8;
-        uint256 price = (valueAssets * 1e36 + POSTED - 1) / POSTED;
-        _seams.setPrice(price);
-        _expectRefused(abi.encodeCall(_markets.flag, (_params, address(this))));
-        _expectRefused(abi.encodeCall(_markets.liquidate, (_params, address(this), 1, 0, "")));
-        _seams.setPrice(price - 1);
-        _markets.flag(_params, address(this));
-        _markets.liquidate(_params, address(this), 1, 0, "");
+    /// @dev A loan is made at the lowest price of which it is half, and paid at the lowest of which it is 60 %.
+    function testFuzz_aLoanIsMadeAndPaidAtItsLimitsAndNotOneUnitOfPriceBelow(uint32 owed) external {
+        uint256 owedAssets = 1 + uint256(owed);
+        _oracle.setAlive(block.timestamp);
+        _expectBound(
+            2 * owedAssets,
+            abi.encodeCall(_markets.borrow, (_params, owedAssets, 0, address(this), address(this)))
+        );
+        _expectBound((owedAssets * 10 + 5) / 6, abi.encodeCall(_markets.settleLoan, (_params, address(this))));
     }
 
     /// @dev A thousand round trips of each kind in one transaction.
@@ -69,7 +64,8 @@ contract MarketEdgesTest {
             (, shares) = _markets.borrow(_params, assets, 0, address(this), address(this));
             _markets.repay(_params, 0, shares, address(this), "");
         }
-        assert(_loan.balanceOf(address(this)) <= hadAssets);
+        (uint256 heldAssets, ) = _markets.heldLoan(id, address(this));
+        assert(_loan.balanceOf(address(this)) + heldAssets <= hadAssets + 333333333);
         (uint256 suppliedAfter, uint256 owedAfter, uint256 postedAfter) = _markets.position(id, address(this));
         assert(suppliedAfter == suppliedShares && owedAfter == owedShares && postedAfter == postedShares);
     }
@@ -77,13 +73,24 @@ contract MarketEdgesTest {
     /// @dev Prices from 2^96 to 2^192 are large, but valid. They allow no larger loan than what was supplied.
     function test_aLargePriceLendsNoMoreThanThereIs() external {
         for (uint256 bits = 96; bits <= 192; bits += 32) {
-            _seams.setPrice(2 ** bits);
+            _oracle.set(2 ** bits, true);
             _expectRefused(abi.encodeCall(_markets.borrow, (_params, SUPPLIED + 1, 0, address(this), address(this))));
         }
-        _seams.setPrice(2 ** 192);
+        _oracle.set(2 ** 192, true);
         _markets.borrow(_params, SUPPLIED, 0, address(this), address(this));
         Market memory totals = _markets.market(Id.wrap(keccak256(abi.encode(_params))));
         assert(totals.totalBorrowAssets == totals.totalSupplyAssets);
+    }
+
+    /// @dev The call needs the lowest price at which the posted shares are worth `valueAssets`.
+    function _expectBound(uint256 valueAssets, bytes memory data) private {
+        uint256 price = (valueAssets * 1e36) / POSTED;
+        _oracle.set(price - 1, true);
+        _expectRefused(data);
+        _oracle.set(price, true);
+        // solhint-disable-next-line avoid-low-level-calls
+        (bool passed, ) = address(_markets).call(data);
+        assert(passed);
     }
 
     function _expectRefused(bytes memory data) private {

@@ -1,445 +1,530 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
+import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {Strings} from "@openzeppelin/contracts/utils/Strings.sol";
 import {ReentrancyGuardTransient} from "@openzeppelin/contracts/utils/ReentrancyGuardTransient.sol";
 import {CollateralIncome} from "../../contracts/credit/CollateralIncome.sol";
 import {IMarkets} from "../../contracts/credit/IMarkets.sol";
 import {KinkedRate} from "../../contracts/credit/KinkedRate.sol";
 import {Id, Market, MarketParams} from "../../contracts/credit/Market.sol";
-import {MockSeams} from "../../contracts/mocks/MockSeams.sol";
+import {MockPrice} from "../../contracts/mocks/MockPrice.sol";
 import {MockShare} from "../../contracts/mocks/MockShare.sol";
 import {MockToken} from "../../contracts/mocks/MockToken.sol";
 import {deployMarkets, vm} from "./Vm.sol";
 
-/// @title Plays three accounts on two markets, each with its own rate model, that share their tokens and price. Compares
-/// the state after every step with the one before. The loan token, which everybody authorized, tries to reenter in the
-/// middle of each call.
+/// The random input of any step.
+struct Move {
+    uint8 which;
+    uint8 who;
+    uint8 other;
+    uint64 amount;
+    bool choice;
+}
+
+/// @title Plays three accounts and the fee recipient on three markets that share their tokens. Each market has its own
+/// price source, which may still have a price when it is ending. The loan token, which everybody authorized, tries to
+/// reenter in the middle of each call.
 contract MarketsPlayer {
-    /// @dev What a liquidation asks for, and what it finds.
-    struct Attempt {
-        address borrower;
-        uint256 seizedShares;
-        uint256 repaidShares;
-        bool healthy;
-        uint256 suppliedAssets;
-        uint256 bonusWad;
+    struct Holding {
+        uint256 supplyShares;
+        uint256 borrowShares;
+        uint256 postedShares;
+        uint256 heldAssets;
     }
 
-    uint256 private constant MOST = 1e15; // a billion of six decimals
-    uint256 private constant ACCOUNTS = 3;
+    uint256 private constant MARKETS = 3;
+    /// The last account is the fee recipient.
+    uint256 private constant ACCOUNTS = 4;
 
-    IMarkets public immutable markets;
-    MockToken public immutable loan;
-    MockShare public immutable share;
-    MockSeams public immutable seams;
-    address public immutable feeRecipient = address(0xFEE);
-    MarketParams[2] public params;
-    address[ACCOUNTS] public accounts = [address(0xA11CE), address(0xB0B), address(0xCA401)];
-    uint256 public donatedAssets;
-    uint256 public donatedShares;
-    mapping(bytes4 verb => uint256) public doneCount;
-    uint256[2] public fullBonusWad = [uint256(1e36) / 0.94e18 - 1e18, uint256(0.15e18)];
-    uint256 public fullBonusCount;
-    uint256 public reentryCount;
+    IMarkets private immutable _markets;
+    MockToken private immutable _loan;
+    MockShare private immutable _share;
+    MarketParams[MARKETS] private _params;
+    address[ACCOUNTS] private _accounts = [address(0xA11CE), address(0xB0B), address(0xCA401), address(0xFEE)];
+    /// The price of each market; 0 while it has none.
+    uint256[MARKETS] private _prices;
+    bool[MARKETS] private _wasCollected;
+    uint256 private _donatedAssets;
+    uint256 private _donatedShares;
+    uint256 private _repaymentCount;
     bytes private _hookCall;
-    /// @notice The first rule that a step broke. It is stored here because the runner ignores steps that revert.
+    /// @notice How often the history has reached a state.
+    mapping(string state => uint256) public reachedCount;
+    /// @notice The first rule that was broken. It is stored here because the runner ignores steps that revert.
     string public broken;
-    bool private _lossAllowed;
+    mapping(string rule => bool) public isBroken;
 
+    error Collected(uint256[ACCOUNTS] assets);
+
+    /// @dev Each market starts with three deposits, a paid loan and a held one. The last one is ending.
     constructor() {
-        markets = deployMarkets(address(this));
-        KinkedRate irm = new KinkedRate(0.01e18, 0.2e18, 10e18, 0.8e18);
-        loan = new MockToken(6);
-        share = new MockShare(loan, 6);
-        seams = new MockSeams(address(loan));
-        seams.setPrice(1e36);
-        KinkedRate mild = new KinkedRate(0.04e18, 0.07e18, 0.15e18, 0.9e18);
-        markets.enableIrm(address(irm));
-        markets.enableIrm(address(mild));
-        markets.setFeeRecipient(feeRecipient);
-        for (uint256 i; i < 2; ++i) {
-            uint256 lltvWad = i == 0 ? 0.8e18 : 0.5e18;
-            markets.enableLltv(lltvWad);
-            address model = i == 0 ? address(irm) : address(mild);
-            params[i] = MarketParams(address(loan), address(share), address(seams), model, lltvWad);
-            markets.createMarket(params[i]);
+        _markets = deployMarkets(address(this));
+        _loan = new MockToken(6);
+        _share = new MockShare(_loan, 6);
+        address steep = address(new KinkedRate(0.01e18, 0.2e18, 10e18, 0.8e18));
+        address mild = address(new KinkedRate(0.04e18, 0.07e18, 0.15e18, 0.9e18));
+        _markets.enableIrm(steep);
+        _markets.enableIrm(mild);
+        _markets.enableLltv(0.5e18);
+        _markets.setFeeRecipient(_accounts[ACCOUNTS - 1]);
+        for (uint256 i; i < ACCOUNTS; ++i) _fund(_accounts[i]);
+        for (uint256 i; i < MARKETS; ++i) {
+            address oracle = address(new MockPrice());
+            _params[i] = MarketParams(address(_loan), address(_share), oracle, i == 1 ? mild : steep, 0.5e18);
+            _openMarket(i);
         }
-        markets.setFee(params[0], 1000);
-        for (uint256 i; i < ACCOUNTS; ++i) {
-            loan.mint(accounts[i], MOST);
-            share.mint(accounts[i], MOST);
-            vm.prank(accounts[i]);
-            loan.approve(address(markets), type(uint256).max);
-            vm.prank(accounts[i]);
-            share.approve(address(markets), type(uint256).max);
-            vm.prank(accounts[i]);
-            markets.setAuthorization(address(loan), true);
-        }
+        _oracle(MARKETS - 1).setEnding(true);
     }
 
-    /// @dev Accrues interest first, so that only the step itself changes the totals. Its rounding may not favour the
-    /// caller.
-    modifier step(uint8 which) {
-        markets.accrueInterest(params[0]);
-        markets.accrueInterest(params[1]);
-        Market memory old = marketAt(which % 2);
-        uint256[ACCOUNTS] memory flags = _flags(which);
-        bool[ACCOUNTS] memory healthy = _healths(which, old);
-        _lossAllowed = false;
-        if (_hookCall.length > 0) loan.setHook(address(markets), _hookCall);
+    /// @dev Compares a market after a step with what it was before. Half of the steps accrue the interest themselves.
+    modifier step(Move memory m) {
+        (m.which, m.who) = (uint8(m.which % MARKETS), uint8(m.who % ACCOUNTS));
+        if (m.other % 2 == 0) _markets.accrueInterest(_params[m.which]);
+        Market memory old = _totals(m.which);
+        Holding[ACCOUNTS] memory had = _holdings(m.which);
+        bool wasCollected = _wasCollected[m.which];
+        if (_hookCall.length > 0) _loan.setHook(address(_markets), _hookCall);
         _;
         _checkHook();
-        Market memory now_ = marketAt(which % 2);
-        _checkLoans(which, flags, healthy, _healths(which, now_));
-        _check(
-            "a supply share lost value without bad debt",
-            _lossAllowed ||
-                (uint256(now_.totalSupplyAssets) + 1) * (uint256(old.totalSupplyShares) + 1e6) >=
-                    (uint256(old.totalSupplyAssets) + 1) * (uint256(now_.totalSupplyShares) + 1e6)
-        );
-        // One unit may be left by the last repayment.
-        _check(
-            "a share of the debt grew without interest",
-            uint256(now_.totalBorrowAssets) * (uint256(old.totalBorrowShares) + 1e6) <=
-                (uint256(old.totalBorrowAssets) + 1) * (uint256(now_.totalBorrowShares) + 1e6)
-        );
+        _checkTotals(old, _totals(m.which), wasCollected);
+        if (msg.sig != this.recover.selector) _checkSecurity(had, _holdings(m.which));
     }
 
-    // Verbs
+    // Depositors
 
-    function supply(uint8 which, uint8 who, uint64 amount, bool byShares) external step(which) {
-        (uint256 assets, uint256 shares) = _split(1 + (amount % 1e12), byShares);
-        vm.prank(_account(who));
-        try markets.supply(params[which % 2], assets, shares, _account(who), "") {
-            ++doneCount[this.supply.selector];
-        } catch {}
+    function supply(Move memory m) external step(m) {
+        (uint256 assets, uint256 shares) = _split(1 + (m.amount % 1e11), m.choice);
+        bool hasPrice = _prices[m.which] != 0 || _totals(m.which).totalBorrowShares == 0;
+        bool isOpen = hasPrice && !_isWindingUp(m.which);
+        bool isDone = _send(m, abi.encodeCall(IMarkets.supply, (_params[m.which], assets, shares, _who(m), "")));
+        _check("a deposit is taken exactly with a price and without a wind-up", isDone == isOpen);
+        _reach("a deposit", isDone);
     }
 
-    function withdraw(uint8 which, uint8 who, uint64 amount, bool byShares) external step(which) {
-        (uint256 assets, uint256 shares) = _split(1 + (amount % 1e11), byShares);
-        vm.prank(_account(who));
-        try markets.withdraw(params[which % 2], assets, shares, _account(who), _account(who)) {
-            ++doneCount[this.withdraw.selector];
-        } catch {}
+    /// @dev Asks for all that the depositor can have, or for a part of it.
+    function withdraw(Move memory m) external step(m) {
+        Market memory totals = _totals(m.which);
+        uint256 assets =
+            (_holding(m.which, m.who).supplyShares * (totals.totalSupplyAssets + 1)) / (totals.totalSupplyShares + 1e6);
+        assets = Math.min(assets, totals.totalSupplyAssets - totals.totalBorrowAssets);
+        if (assets == 0) return;
+        if (m.choice) assets = 1 + (m.amount % assets);
+        bool isOpen = !_isWindingUp(m.which);
+        bool isDone = _send(m, abi.encodeCall(IMarkets.withdraw, (_params[m.which], assets, 0, _who(m), _who(m))));
+        _check("idle cash can be withdrawn exactly without a wind-up", isDone == isOpen);
+        _reach("a withdrawal", isDone);
     }
 
-    /// @dev Borrows up to one unit more than the collateral allows, so that the limit is reached often.
-    function borrow(uint8 which, uint8 who, uint64 amount, bool byShares) external step(which) {
-        (uint256 assets, uint256 shares) = _split(1 + (amount % (_roomAssets(which, _account(who)) + 1)), byShares);
-        vm.prank(_account(who));
-        try markets.borrow(params[which % 2], assets, shares, _account(who), _account(who)) {
-            ++doneCount[this.borrow.selector];
-            _check("unhealthy after taking out", isHealthy(which, _account(who)));
-        } catch {}
+    /// @dev One account collects, or it and all after it.
+    function collect(Move memory m) external step(m) {
+        do _collect(m); while (m.choice && ++m.who < ACCOUNTS);
     }
 
-    function repay(uint8 which, uint8 who, uint64 amount, bool byShares, bool whole) external step(which) {
-        (uint256 assets, uint256 shares) = _split(1 + (amount % 1e11), byShares);
-        if (whole) (assets, shares) = (0, borrowSharesOf(which, _account(who)));
-        vm.prank(_account(who));
-        try markets.repay(params[which % 2], assets, shares, _account(who), "") {
-            ++doneCount[this.repay.selector];
-        } catch {}
+    function _collect(Move memory m) private {
+        bool isOpen = _isWindingUp(m.which);
+        uint256 hadAssets = _loan.balanceOf(_who(m));
+        bool isAgain = _markets.collectedAssets(_id(m.which), _who(m)) != 0;
+        bool isDone = _send(m, abi.encodeCall(IMarkets.collect, (_params[m.which], _who(m), _who(m))));
+        _check("a depositor can collect exactly in a wind-up", isDone == isOpen);
+        if (isDone) _wasCollected[m.which] = true;
+        bool isPaid = _loan.balanceOf(_who(m)) > hadAssets;
+        _reach("a first collection", isPaid && !isAgain);
+        _reach("a later collection", isPaid && isAgain);
+        _reach("a collection of fees", isPaid && m.who == ACCOUNTS - 1);
     }
 
-    function supplyCollateral(uint8 which, uint8 who, uint64 amount) external step(which) {
-        vm.prank(_account(who));
-        try markets.supplyCollateral(params[which % 2], 1 + (amount % 1e11), _account(who), "") {
-            ++doneCount[this.supplyCollateral.selector];
-        } catch {}
+    // Borrowers
+
+    /// @dev Asks for up to a tenth more than the shares allow.
+    function borrow(Move memory m) external step(m) {
+        uint256 roomAssets = Math.saturatingSub(_limit(m, 50), _owed(m));
+        (uint256 assets, uint256 shares) = _split(1 + (m.amount % ((roomAssets * 11) / 10 + 1)), m.choice);
+        uint256 hadAssets = _loan.balanceOf(_who(m));
+        if (!_send(m, abi.encodeCall(IMarkets.borrow, (_params[m.which], assets, shares, _who(m), _who(m))))) return;
+        _check("a new loan is at most half of the shares' price", _owed(m) <= _limit(m, 50));
+        _check("a new loan is held", _loan.balanceOf(_who(m)) == hadAssets);
+        _check("nothing is lent after a collection or in a pause", _mayLend(m.which));
+        _reach("a loan", true);
     }
 
-    function withdrawCollateral(uint8 which, uint8 who, uint64 amount) external step(which) {
-        vm.prank(_account(who));
-        try markets.withdrawCollateral(params[which % 2], 1 + (amount % 1e10), _account(who), _account(who)) {
-            ++doneCount[this.withdrawCollateral.selector];
-            _check("unhealthy after taking out", isHealthy(which, _account(who)));
-        } catch {}
-    }
-
-    /// @dev A liquidation succeeds on every unhealthy position, even if both tokens froze its owner, and on no healthy
-    /// one.
-    function liquidate(uint8 which, uint8 who, uint8 victim, uint64 amount, bool byDebt) external step(which) {
-        Attempt memory tried = _attempt(which, _account(victim));
-        (tried.seizedShares, tried.repaidShares) = _split(1 + (amount % 1e12), byDebt);
-        if (amount & 1 == 1 && tried.borrower != _account(who)) _ban(tried.borrower, true);
-        vm.prank(_account(who));
-        try markets.liquidate(params[which % 2], tried.borrower, tried.seizedShares, tried.repaidShares, "") returns (
-            uint256 seized,
-            uint256 repaidAssets
-        ) {
-            ++doneCount[this.liquidate.selector];
-            _check(
-                "a liquidator got more than the bonus of then",
-                seized * seams.price() * 1e18 <= repaidAssets * 1e36 * (1e18 + tried.bonusWad)
-            );
-            if (seized > 0 && tried.bonusWad == fullBonusWad[which % 2]) ++fullBonusCount;
-            _check("a healthy position was liquidated", !tried.healthy);
-            _lossAllowed = marketAt(which % 2).totalSupplyAssets < tried.suppliedAssets;
-            _check("bad debt stayed", !_lossAllowed || borrowSharesOf(which, tried.borrower) == 0);
-        } catch {
-            _check("an unhealthy position was not liquidated", tried.healthy);
+    /// @dev Settles the loans of all accounts, so that each outcome is frequent. In a quarter of these steps, an
+    /// account with held money repays its debt first.
+    function settleLoans(Move memory m) external step(m) {
+        _markets.accrueInterest(_params[m.which]);
+        for (m.who = 0; m.who < ACCOUNTS; ++m.who) {
+            if (_holding(m.which, m.who).heldAssets == 0) continue;
+            if (m.other % 4 == 3)
+                _send(m, abi.encodeCall(IMarkets.repay, (_params[m.which], 0, 2 ** 120, _who(m), "")));
+            _settle(m);
         }
-        _ban(tried.borrower, false);
     }
 
-    function _attempt(uint8 which, address borrower) private view returns (Attempt memory found) {
-        found.borrower = borrower;
-        found.healthy = isHealthy(which, borrower);
-        found.suppliedAssets = marketAt(which % 2).totalSupplyAssets;
-        found.bonusWad = markets.liquidationBonusWad(params[which % 2], borrower);
+    function repay(Move memory m) external step(m) {
+        (uint256 assets, uint256 shares) = (1 + (m.amount % (_owed(m) + 1)), 0);
+        if (m.choice) (assets, shares) = (0, type(uint120).max);
+        bool hadDebt = _owed(m) != 0;
+        bool isDone = _send(m, abi.encodeCall(IMarkets.repay, (_params[m.which], assets, shares, _who(m), "")));
+        _check("a debt can always be repaid in full", !m.choice || (isDone && _owed(m) == 0));
+        ++_repaymentCount;
+        _reach("a repayment", isDone && hadDebt);
     }
 
-    /// @dev An account that may not hold the shares does not get them by a liquidation.
-    function liquidateIneligible(uint8 which, uint8 who, uint8 victim, uint64 amount) external step(which) {
-        share.setBarred(_account(who), true);
-        vm.prank(_account(who));
-        try markets.liquidate(params[which % 2], _account(victim), 1 + (amount % 1e12), 0, "") {
-            _check("an ineligible liquidator got shares", false);
-        } catch {
-            ++doneCount[this.liquidateIneligible.selector];
-        }
-        share.setBarred(_account(who), false);
+    function supplyCollateral(Move memory m) external step(m) {
+        _send(m, abi.encodeCall(IMarkets.supplyCollateral, (_params[m.which], 1 + (m.amount % 1e11), _who(m), "")));
     }
 
-    /// @dev If the token takes a fee, is paused or returns false, the call reverts and changes nothing.
-    function misbehave(uint8 which, uint8 who, uint64 amount, uint8 habit) external step(which) {
-        (address account, MarketParams memory market) = (_account(who), params[which % 2]);
-        bytes32 before = keccak256(abi.encode(marketAt(which % 2), borrowSharesOf(which, account)));
-        if (habit % 3 == 0) loan.setFee(100);
-        if (habit % 3 == 1) loan.setPaused(true);
-        if (habit % 3 == 2) loan.setReturnsFalse(true);
-        vm.prank(account);
-        try markets.supply(market, 100 + (amount % 1e11), 0, account, "") {
-            _check("a supply that was not delivered counts", false);
-        } catch {
-            ++doneCount[this.misbehave.selector];
-        }
-        vm.prank(account);
-        try markets.repay(market, 100 + (amount % 1e11), 0, account, "") {
-            _check("a repayment that was not delivered counts", false);
-        } catch {}
-        loan.setFee(0);
-        loan.setPaused(false);
-        loan.setReturnsFalse(false);
-        _check(
-            "a refused token changed something",
-            before == keccak256(abi.encode(marketAt(which % 2), borrowSharesOf(which, account)))
+    function withdrawCollateral(Move memory m) external step(m) {
+        uint256 shares = _pickShares(m);
+        if (shares == 0) return;
+        bool isDone = _send(
+            m,
+            abi.encodeCall(IMarkets.withdrawCollateral, (_params[m.which], shares, _who(m), _who(m)))
         );
+        _check("shares without debt can be withdrawn", isDone || _owed(m) != 0);
+        _reach("shares that a debt keeps", !isDone);
+    }
+
+    function repayAndWithdraw(Move memory m) external step(m) {
+        uint256 shares = _pickShares(m);
+        if (shares == 0) return;
+        bool isDone = _send(m, abi.encodeCall(IMarkets.repayAndWithdraw, (_params[m.which], shares, _who(m), _who(m))));
+        _check("shares can always leave with their part of the debt", isDone);
+        ++_repaymentCount;
+        _reach("a partial release", _owed(m) != 0);
+    }
+
+    /// @dev The wallet is lost for this step only, so that it goes on playing.
+    function recover(Move memory m) external step(m) {
+        _markets.accrueInterest(_params[m.which]); // the fee would change a deposit
+        uint256 lostIndex = (m.who + 1 + (m.amount % (ACCOUNTS - 1))) % ACCOUNTS;
+        (Holding memory lost, Holding memory next) = (_holding(m.which, lostIndex), _holding(m.which, m.who));
+        _share.setSuccessor(_accounts[lostIndex], _who(m));
+        _send(m, abi.encodeCall(IMarkets.recover, (_params[m.which], _accounts[lostIndex])));
+        _share.setSuccessor(_accounts[lostIndex], address(0));
+        next.borrowShares += lost.borrowShares;
+        next.postedShares += lost.postedShares;
+        next.heldAssets += lost.heldAssets;
+        bytes memory expected = abi.encode(Holding(lost.supplyShares, 0, 0, 0), next);
+        bytes memory found = abi.encode(_holding(m.which, lostIndex), _holding(m.which, m.who));
+        _check("a recovery moves shares, debt and held money together", keccak256(found) == keccak256(expected));
+        _reach("a recovery of a debt and held money", lost.borrowShares != 0 && lost.heldAssets != 0);
+    }
+
+    // Income
+
+    function payIncome(Move memory m) external {
+        _loan.mint(address(this), m.amount % 1e11);
+        _loan.approve(address(_share), m.amount % 1e11);
+        _share.pay(m.amount % 1e11);
+    }
+
+    function claimIncome(Move memory m) external step(m) {
+        uint256 owedAssets = _markets.claimableIncome(_params[m.which], _who(m));
+        uint256 hadAssets = _loan.balanceOf(_who(m));
+        bool isDone = _send(m, abi.encodeCall(IMarkets.claimIncome, (_params[m.which], _who(m), _who(m))));
+        _check("income leaves exactly without debt", isDone == (_owed(m) == 0));
+        _check("a claim pays the claimable income", !isDone || _loan.balanceOf(_who(m)) == hadAssets + owedAssets);
+        _reach("a claim of income", isDone && owedAssets != 0);
+    }
+
+    function repayFromIncome(Move memory m) external step(m) {
+        (uint256 assets, ) = _markets.repayFromIncome(_params[m.which], _who(m));
+        bool isSwept = _owed(m) == 0 || _markets.claimableIncome(_params[m.which], _who(m)) == 0;
+        _check("a sweep leaves no income beside a debt", isSwept);
+        ++_repaymentCount;
+        _reach("a sweep", assets != 0);
+        _reach("a sweep in a wind-up", assets != 0 && _isWindingUp(m.which));
+    }
+
+    // The world around the markets
+
+    function showAlive(Move memory) external {
+        for (uint256 i; i < MARKETS; ++i) _oracle(i).setAlive(block.timestamp);
+    }
+
+    function movePrice(Move memory m) external {
+        _setPrice(m.which % MARKETS, m.other % 8 == 7 ? 0 : 0.3e36 + uint256(m.amount % 900) * 1e33);
+    }
+
+    /// @dev A quarter of these steps end a facility; the others switch the guardian's pause, or lift it.
+    function govern(Move memory m) external {
+        uint256 which = m.which % MARKETS;
+        if (m.other % 4 == 3) _oracle(which).setEnding(true);
+        else if (_markets.isBorrowingPaused(_id(which))) _markets.resumeBorrowing(_params[which]);
+        else if (m.choice) _markets.pauseBorrowing(_params[which]);
+    }
+
+    function pass(Move memory m) external {
+        vm.warp(block.timestamp + (m.amount % (m.choice ? 10 days : 5 hours)));
+    }
+
+    function donate(Move memory m) external {
+        _loan.mint(address(_markets), uint32(m.amount));
+        _share.mint(address(_markets), m.other);
+        _donatedAssets += uint32(m.amount);
+        _donatedShares += m.other;
+    }
+
+    /// @dev While the token takes a fee, is paused or returns false, nothing can be paid in.
+    function misbehave(Move memory m) external step(m) {
+        if (m.other % 3 == 0) _loan.setFee(100);
+        if (m.other % 3 == 1) _loan.setPaused(true);
+        if (m.other % 3 == 2) _loan.setReturnsFalse(true);
+        uint256 assets = 100 + (m.amount % 1e9);
+        bool isDone = _send(m, abi.encodeCall(IMarkets.supply, (_params[m.which], assets, 0, _who(m), "")));
+        isDone = isDone || _send(m, abi.encodeCall(IMarkets.repay, (_params[m.which], assets, 0, _who(m), "")));
+        _check("money that was not delivered does not count", !isDone);
+        _loan.setFee(0);
+        _loan.setPaused(false);
+        _loan.setReturnsFalse(false);
     }
 
     /// @dev From now on the loan token makes this call, with authorization, in the middle of every other call.
-    function arm(uint8 verb, uint8 which, uint8 who) external {
-        (address account, MarketParams memory market) = (_account(who), params[which % 2]);
-        if (verb % 6 == 0) _hookCall = abi.encodeCall(markets.withdraw, (market, 1, 0, account, address(this)));
-        if (verb % 6 == 1) _hookCall = abi.encodeCall(markets.borrow, (market, 1, 0, account, address(this)));
-        if (verb % 6 == 2) _hookCall = abi.encodeCall(markets.withdrawCollateral, (market, 1, account, account));
-        if (verb % 6 == 3) _hookCall = abi.encodeCall(markets.flag, (market, account));
-        if (verb % 6 == 4) _hookCall = abi.encodeCall(markets.liquidate, (market, account, 1, 0, ""));
-        if (verb % 6 == 5) delete _hookCall;
-        ++doneCount[this.arm.selector];
+    function arm(Move memory m) external {
+        (address account, MarketParams memory market) = (_accounts[m.who % ACCOUNTS], _params[m.which % MARKETS]);
+        uint256 verb = m.other % 6;
+        if (verb == 0) _hookCall = abi.encodeCall(IMarkets.withdraw, (market, 1, 0, account, account));
+        if (verb == 1) _hookCall = abi.encodeCall(IMarkets.borrow, (market, 1, 0, account, account));
+        if (verb == 2) _hookCall = abi.encodeCall(IMarkets.repayAndWithdraw, (market, 1, account, account));
+        if (verb == 3) _hookCall = abi.encodeCall(IMarkets.collect, (market, account, account));
+        if (verb == 4) _hookCall = abi.encodeCall(IMarkets.settleLoan, (market, account));
+        if (verb == 5) delete _hookCall;
     }
 
-    /// @dev Flagging succeeds on every unhealthy position without a valid flag, and on no other that income does not
-    /// cure.
-    function flag(uint8 which, uint8 who, uint8 victim) external step(which) {
-        address borrower = _account(victim);
-        bool healthy = isHealthy(which, borrower);
-        bool flagged = markets.flaggedAt(idAt(which % 2), borrower) != 0;
-        vm.prank(_account(who));
-        try markets.flag(params[which % 2], borrower) {
-            ++doneCount[this.flag.selector];
-            _check("flagged without need", !healthy && (!flagged || isHealthy(which, borrower)));
-        } catch {
-            _check("an unhealthy position was not flagged", healthy || flagged);
+    // Rules of the whole contract
+
+    /// @notice Checks the books of all markets, and changes none of them.
+    function checkBooks() external {
+        CollateralIncome.Book memory book = _markets.incomeBook(address(_share));
+        (uint256 dueAssets, uint256 postedShares, uint256 incomeAssets) = (book.cashAssets, 0, 0);
+        for (uint256 i; i < MARKETS; ++i) {
+            Holding[ACCOUNTS] memory holdings = _holdings(i);
+            dueAssets += _checkMarket(i, holdings);
+            if (_isWindingUp(i)) _checkOrder(i, holdings);
+            for (uint256 j; j < ACCOUNTS; ++j) {
+                postedShares += holdings[j].postedShares;
+                incomeAssets += _markets.claimableIncome(_params[i], _accounts[j]);
+            }
+        }
+        uint256 cashAssets = _loan.balanceOf(address(_markets)) - _donatedAssets;
+        _check("the cash covers what can be withdrawn, collected and paid out", cashAssets >= dueAssets);
+        // A last repayment that rounds up leaves a unit that nobody is owed.
+        _check("all cash is somebody's", cashAssets <= dueAssets + _repaymentCount);
+        bool isThere = _share.balanceOf(address(_markets)) == postedShares + _donatedShares;
+        _check("the posted shares are there", isThere && book.postedShares == postedShares);
+        uint256 claimableAssets = _share.claimableAssets(address(_markets));
+        isThere = incomeAssets <= book.cashAssets + claimableAssets && book.unclaimedAssets <= claimableAssets;
+        _check("the income that is owed is there", isThere);
+    }
+
+    /// @notice Lets all accounts collect, and reverts with what each then has collected in all.
+    function tryCollecting(uint256 which, bool isBackwards) external {
+        uint256[ACCOUNTS] memory assets;
+        for (uint256 i; i < ACCOUNTS; ++i) {
+            uint256 j = isBackwards ? ACCOUNTS - 1 - i : i;
+            uint256 earlierAssets = _markets.collectedAssets(_id(which), _accounts[j]);
+            uint256 hadAssets = _loan.balanceOf(_accounts[j]);
+            vm.prank(_accounts[j]);
+            _markets.collect(_params[which], _accounts[j], _accounts[j]);
+            assets[j] = earlierAssets + _loan.balanceOf(_accounts[j]) - hadAssets;
+        }
+        revert Collected(assets);
+    }
+
+    /// @dev Returns the market's idle cash that nobody has collected, and its held money.
+    function _checkMarket(uint256 which, Holding[ACCOUNTS] memory holdings) private returns (uint256 dueAssets) {
+        Market memory totals = _totals(which);
+        (uint256 supplyShares, uint256 borrowShares, uint256 collectedAssets) = (0, 0, 0);
+        for (uint256 i; i < ACCOUNTS; ++i) {
+            supplyShares += holdings[i].supplyShares;
+            borrowShares += holdings[i].borrowShares;
+            collectedAssets += _markets.collectedAssets(_id(which), _accounts[i]);
+            dueAssets += holdings[i].heldAssets;
+        }
+        bool isSum = supplyShares == totals.totalSupplyShares && borrowShares == totals.totalBorrowShares;
+        _check("the positions add up to the totals", isSum);
+        uint256 goneAssets = totals.totalBorrowAssets + collectedAssets;
+        _check("a market pays out only its own cash", goneAssets <= totals.totalSupplyAssets);
+        _reach("held money in a wind-up", dueAssets != 0 && _wasCollected[which]);
+        dueAssets += Math.saturatingSub(totals.totalSupplyAssets, goneAssets);
+    }
+
+    /// @dev Both orders give the same amounts. They are in proportion to the deposits, whoever has collected before.
+    function _checkOrder(uint256 which, Holding[ACCOUNTS] memory holdings) private {
+        (, bytes memory forwards) = address(this).call(abi.encodeCall(this.tryCollecting, (which, false)));
+        (, bytes memory backwards) = address(this).call(abi.encodeCall(this.tryCollecting, (which, true)));
+        bool isEven = bytes4(forwards) == Collected.selector && keccak256(forwards) == keccak256(backwards);
+        if (isEven) {
+            uint256[ACCOUNTS] memory assets;
+            assembly ("memory-safe") {
+                assets := add(forwards, 36)
+            }
+            for (uint256 i; i < ACCOUNTS * ACCOUNTS; ++i) {
+                (uint256 a, uint256 b) = (i / ACCOUNTS, i % ACCOUNTS);
+                // The first fee shares may still be made by the trial itself.
+                if (!_wasCollected[which] && (a == ACCOUNTS - 1 || b == ACCOUNTS - 1)) continue;
+                isEven = isEven && assets[a] * holdings[b].supplyShares <= (assets[b] + 1) * holdings[a].supplyShares;
+            }
+        }
+        _check("the order of collecting changes nobody's amount", isEven);
+    }
+
+    // Rules of a step
+
+    function _settle(Move memory m) private {
+        (uint256 heldAssets, uint256 borrowedAt) = _markets.heldLoan(_id(m.which), _who(m));
+        (uint256 owedAssets, uint256 hadAssets) = (_owed(m), _loan.balanceOf(_who(m)));
+        bool isLate = owedAssets != 0 && block.timestamp > borrowedAt + 7 days;
+        bool isSafe = _mayLend(m.which) && _oracle(m.which).aliveAt() >= borrowedAt && owedAssets <= _limit(m, 60);
+        bool isDue = owedAssets == 0 || (isSafe && !isLate);
+        bool isDone = _send(m, abi.encodeCall(IMarkets.settleLoan, (_params[m.which], _who(m))));
+        uint256 paidAssets = _loan.balanceOf(_who(m)) - hadAssets;
+        _check("held money is paid out exactly when it is due", paidAssets == (isDue ? heldAssets : 0));
+        _check("held money is taken back after seven days", isDone == (isDue || isLate));
+        ++_repaymentCount;
+        _reach("a payout with debt", isDue && owedAssets != 0);
+        _reach("a payout without debt", owedAssets == 0);
+        _reach("held money that waits", !isDone);
+        _reach("held money that is taken back", isLate);
+    }
+
+    function _checkTotals(Market memory old, Market memory now_, bool wasCollected) private {
+        _check(
+            "a deposit never loses value",
+            (uint256(now_.totalSupplyAssets) + 1) * (uint256(old.totalSupplyShares) + 1e6) >=
+                (uint256(old.totalSupplyAssets) + 1) * (uint256(now_.totalSupplyShares) + 1e6)
+        );
+        // One unit may be left by the last repayment.
+        _check(
+            "a debt grows only by interest",
+            old.lastUpdateAt != now_.lastUpdateAt ||
+                uint256(now_.totalBorrowAssets) * (uint256(old.totalBorrowShares) + 1e6) <=
+                    (uint256(old.totalBorrowAssets) + 1) * (uint256(now_.totalBorrowShares) + 1e6)
+        );
+        bool isFixed = now_.totalSupplyShares == old.totalSupplyShares;
+        _check("no deposit is made or burnt after a collection", isFixed || !wasCollected);
+    }
+
+    function _checkSecurity(Holding[ACCOUNTS] memory had, Holding[ACCOUNTS] memory has) private {
+        for (uint256 i; i < ACCOUNTS; ++i) {
+            bool isSecured = has[i].borrowShares * had[i].postedShares <= had[i].borrowShares * has[i].postedShares;
+            _check("no share leaves while it secures debt", has[i].postedShares >= had[i].postedShares || isSecured);
         }
     }
 
-    function unflag(uint8 which, uint8 who, uint8 victim) external step(which) {
-        address borrower = _account(victim);
-        vm.prank(_account(who));
-        try markets.unflag(params[which % 2], borrower) {
-            ++doneCount[this.unflag.selector];
-            _check("an unhealthy position lost its flag", isHealthy(which, borrower));
-        } catch {}
-    }
-
-    /// @dev Stops new borrowing in a market, or allows it again.
-    function pause(uint8 which, bool resume) external {
-        if (resume == markets.isBorrowingPaused(idAt(which % 2))) {
-            if (resume) markets.resumeBorrowing(params[which % 2]);
-            else markets.pauseBorrowing(params[which % 2]);
-            ++doneCount[this.pause.selector];
-        }
-    }
-
-    function payIncome(uint64 assets) external {
-        loan.mint(address(this), assets % 1e11);
-        loan.approve(address(share), assets % 1e11);
-        share.pay(assets % 1e11);
-        ++doneCount[this.payIncome.selector];
-    }
-
-    function claimIncome(uint8 which, uint8 who) external step(which) {
-        address account = _account(who);
-        uint256 owedAssets = markets.claimableIncome(params[which % 2], account);
-        uint256 hadAssets = loan.balanceOf(account);
-        vm.prank(account);
-        try markets.claimIncome(params[which % 2], account, account) returns (uint256 assets) {
-            _check(
-                "another income than claimable",
-                assets == owedAssets && loan.balanceOf(account) == hadAssets + assets
-            );
-            if (assets > 0) ++doneCount[this.claimIncome.selector];
-        } catch {
-            _check("income refused to a healthy owner", !isHealthy(which, account));
-        }
-    }
-
-    function repayFromIncome(uint8 which, uint8 who) external step(which) {
-        address account = _account(who);
-        vm.prank(account);
-        (uint256 assets, ) = markets.repayFromIncome(params[which % 2], account);
-        if (assets > 0) ++doneCount[this.repayFromIncome.selector];
-    }
-
-    /// @dev Many round trips, of supply and withdrawal and of loan and repayment, gain nothing.
-    function dust(uint8 which, uint8 who, uint16 amount, uint8 rounds) external step(which) {
-        address account = _account(who);
-        uint256 hadAssets = loan.balanceOf(account);
-        uint256 owedShares = borrowSharesOf(which, account);
-        for (uint256 i; i < rounds % 16; ++i) _roundTrips(params[which % 2], account, 1 + amount);
-        _check("a round trip paid", loan.balanceOf(account) <= hadAssets);
-        _check("a round trip repaid", borrowSharesOf(which, account) >= owedShares);
-    }
-
-    function _roundTrips(MarketParams memory market, address account, uint256 assets) private {
-        vm.prank(account);
-        (, uint256 shares) = markets.supply(market, assets, 0, account, "");
-        if (shares == 0) return;
-        vm.prank(account);
-        try markets.withdraw(market, 0, shares, account, account) {
-            ++doneCount[this.dust.selector];
-        } catch {}
-        vm.prank(account);
-        try markets.borrow(market, assets, 0, account, account) {
-            vm.prank(account);
-            markets.repay(market, assets, 0, account, "");
-        } catch {}
-    }
-
-    function movePrice(uint64 price) external {
-        seams.setPrice(0.3e36 + (uint256(price) * 0.9e36) / type(uint64).max);
-        ++doneCount[this.movePrice.selector];
-    }
-
-    function pass(uint32 elapsedSec) external {
-        vm.warp(block.timestamp + (elapsedSec % (elapsedSec & 1 == 0 ? 7 days : 5 hours)));
-        ++doneCount[this.pass.selector];
-    }
-
-    function donate(uint32 assets, uint32 shares) external {
-        loan.mint(address(markets), assets);
-        share.mint(address(markets), shares);
-        donatedAssets += assets;
-        donatedShares += shares;
-        ++doneCount[this.donate.selector];
-    }
-
-    // Views
-
-    function marketAt(uint256 which) public view returns (Market memory) {
-        return markets.market(idAt(which));
-    }
-
-    function idAt(uint256 which) public view returns (Id) {
-        return Id.wrap(keccak256(abi.encode(params[which])));
-    }
-
-    function borrowSharesOf(uint8 which, address account) public view returns (uint256 shares) {
-        (, shares, ) = markets.position(idAt(which % 2), account);
-    }
-
-    function isHealthy(uint8 which, address account) public view returns (bool) {
-        (uint256 owedAssets, uint256 maxAssets) = health(which, account);
-        return owedAssets <= maxAssets;
-    }
-
-    function health(uint8 which, address account) public view returns (uint256 owedAssets, uint256 maxAssets) {
-        return _healthAt(which, account, marketAt(which % 2), seams.price());
-    }
-
-    function _healthAt(
-        uint8 which,
-        address account,
-        Market memory totals,
-        uint256 price
-    ) private view returns (uint256 owedAssets, uint256 maxAssets) {
-        (, uint256 borrowShares, uint256 collateralShares) = markets.position(idAt(which % 2), account);
-        uint256 base = uint256(totals.totalBorrowShares) + 1e6;
-        owedAssets = (borrowShares * (uint256(totals.totalBorrowAssets) + 1) + base - 1) / base;
-        maxAssets = (((collateralShares * price) / 1e36) * params[which % 2].lltv) / 1e18;
-    }
-
-    function _roomAssets(uint8 which, address account) private view returns (uint256) {
-        (uint256 owedAssets, uint256 maxAssets) = health(which, account);
-        return maxAssets > owedAssets ? maxAssets - owedAssets : 0;
-    }
-
-    /// @dev Checks that the reentrancy guard refused the token's call in the middle of another one.
     function _checkHook() private {
         if (_hookCall.length == 0) return;
-        loan.setHook(address(0), "");
-        bytes32 word = loan.hookWord();
-        if (word == 0) return;
+        _loan.setHook(address(0), "");
+        bytes32 word = _loan.hookWord();
+        if (word == 0 && !_loan.hookPassed()) return;
         bool isRefused = bytes4(word) == ReentrancyGuardTransient.ReentrancyGuardReentrantCall.selector;
-        _check("a verb was entered from inside another", !loan.hookPassed() && isRefused);
-        if (isRefused) ++reentryCount;
+        _check("no verb is entered from inside another", !_loan.hookPassed() && isRefused);
+        _reach("a refused reentry", isRefused);
     }
 
-    function _healths(uint8 which, Market memory totals) private view returns (bool[ACCOUNTS] memory healthy) {
-        uint256 price = seams.price();
-        for (uint256 i; i < ACCOUNTS; ++i) {
-            (uint256 owedAssets, uint256 maxAssets) = _healthAt(which, accounts[i], totals, price);
-            healthy[i] = owedAssets <= maxAssets;
+    function _check(string memory rule, bool holds) private {
+        if (holds) return;
+        isBroken[rule] = true;
+        if (bytes(broken).length == 0) broken = rule;
+    }
+
+    function _reach(string memory state, bool isReached) private {
+        if (isReached) ++reachedCount[state];
+    }
+
+    // The start
+
+    function _fund(address account) private {
+        _loan.mint(account, 1e18);
+        _share.mint(account, 1e12);
+        vm.prank(account);
+        _loan.approve(address(_markets), type(uint256).max);
+        vm.prank(account);
+        _share.approve(address(_markets), type(uint256).max);
+        vm.prank(account);
+        _markets.setAuthorization(address(_loan), true);
+    }
+
+    function _openMarket(uint256 which) private {
+        MarketParams memory market = _params[which];
+        _markets.createMarket(market);
+        if (which != 1) _markets.setFee(market, 1000);
+        _setPrice(which, 1e36);
+        for (uint256 i; i < ACCOUNTS - 1; ++i) {
+            vm.prank(_accounts[i]);
+            _markets.supply(market, (i + 2) * 17_000_000_003, 0, _accounts[i], "");
+            vm.prank(_accounts[i]);
+            _markets.supplyCollateral(market, 70_000_000_001, _accounts[i], "");
+            if (i == 2) break;
+            vm.prank(_accounts[i]);
+            _markets.borrow(market, 23_000_000_007, 0, _accounts[i], _accounts[i]);
         }
+        _oracle(which).setAlive(block.timestamp);
+        _markets.settleLoan(market, _accounts[0]);
+        _oracle(which).setAlive(block.timestamp - 1);
     }
 
-    function _flags(uint8 which) private view returns (uint256[ACCOUNTS] memory flags) {
-        for (uint256 i; i < ACCOUNTS; ++i) flags[i] = markets.flaggedAt(idAt(which % 2), accounts[i]);
+    // Calls and views
+
+    function _send(Move memory m, bytes memory data) private returns (bool isDone) {
+        vm.prank(_who(m));
+        (isDone, ) = address(_markets).call(data);
     }
 
-    /// @dev At the same price and time, no call makes a healthy position unhealthy, whoever makes it. Only an unhealthy
-    /// position gets a flag, dated now. Only a healthy one loses its flag. The clock of a flag never restarts.
-    function _checkLoans(
-        uint8 which,
-        uint256[ACCOUNTS] memory oldFlags,
-        bool[ACCOUNTS] memory oldHealths,
-        bool[ACCOUNTS] memory healths
-    ) private {
-        uint256[ACCOUNTS] memory flags = _flags(which);
-        for (uint256 i; i < ACCOUNTS; ++i) {
-            _check("a verb made a healthy position unhealthy", healths[i] || !oldHealths[i]);
-            if (flags[i] == oldFlags[i]) continue;
-            if (flags[i] == 0) _check("an unhealthy position lost its flag", healths[i]);
-            else if (oldFlags[i] == 0) _check("a healthy one was flagged", !healths[i] && flags[i] == block.timestamp);
-            else _check("a flag's clock started anew", false);
-        }
+    function _setPrice(uint256 which, uint256 price) private {
+        _prices[which] = price;
+        _oracle(which).set(price, price != 0);
     }
 
-    function _ban(address account, bool isBanned) private {
-        loan.setBlacklisted(account, isBanned);
-        share.setBarred(account, isBanned);
-        share.setFrozen(account, isBanned, 0);
+    function _isWindingUp(uint256 which) private view returns (bool) {
+        return _wasCollected[which] || (_totals(which).totalBorrowShares != 0 && _oracle(which).isEnding());
     }
 
-    function _check(string memory what, bool holds) private {
-        if (!holds && bytes(broken).length == 0) broken = what;
+    function _mayLend(uint256 which) private view returns (bool) {
+        return !_wasCollected[which] && !_markets.isBorrowingPaused(_id(which));
     }
 
-    function _account(uint8 who) private view returns (address) {
-        return accounts[who % ACCOUNTS];
+    function _owed(Move memory m) private view returns (uint256) {
+        Market memory totals = _totals(m.which);
+        uint256 shares = _holding(m.which, m.who).borrowShares;
+        return Math.ceilDiv(shares * (uint256(totals.totalBorrowAssets) + 1), uint256(totals.totalBorrowShares) + 1e6);
+    }
+
+    function _limit(Move memory m, uint256 percent) private view returns (uint256) {
+        return (((_holding(m.which, m.who).postedShares * _prices[m.which]) / 1e36) * percent) / 100;
+    }
+
+    /// @dev All of an account's posted shares in a quarter of the moves, and otherwise a part.
+    function _pickShares(Move memory m) private view returns (uint256 shares) {
+        shares = _holding(m.which, m.who).postedShares;
+        if (shares != 0 && m.other % 4 != 3) shares = 1 + (m.amount % shares);
+    }
+
+    function _holdings(uint256 which) private view returns (Holding[ACCOUNTS] memory holdings) {
+        for (uint256 i; i < ACCOUNTS; ++i) holdings[i] = _holding(which, i);
+    }
+
+    function _holding(uint256 which, uint256 who) private view returns (Holding memory held) {
+        Id id = _id(which);
+        (held.supplyShares, held.borrowShares, held.postedShares) = _markets.position(id, _accounts[who]);
+        (held.heldAssets, ) = _markets.heldLoan(id, _accounts[who]);
+    }
+
+    function _totals(uint256 which) private view returns (Market memory) {
+        return _markets.market(_id(which));
+    }
+
+    function _id(uint256 which) private view returns (Id) {
+        return Id.wrap(keccak256(abi.encode(_params[which])));
+    }
+
+    function _oracle(uint256 which) private view returns (MockPrice) {
+        return MockPrice(_params[which].oracle);
+    }
+
+    function _who(Move memory m) private view returns (address) {
+        return _accounts[m.who];
     }
 
     /// @dev An amount of assets, or of shares of about the same worth.
@@ -449,14 +534,66 @@ contract MarketsPlayer {
     }
 }
 
-/// @title The rules that the markets' books keep after any steps.
+/// @dev The steps of a history. Each is as likely as any other.
+function listSteps() pure returns (bytes4[20] memory) {
+    return
+        [
+            MarketsPlayer.supply.selector,
+            MarketsPlayer.withdraw.selector,
+            MarketsPlayer.collect.selector,
+            MarketsPlayer.borrow.selector,
+            MarketsPlayer.settleLoans.selector,
+            MarketsPlayer.repay.selector,
+            MarketsPlayer.supplyCollateral.selector,
+            MarketsPlayer.withdrawCollateral.selector,
+            MarketsPlayer.repayAndWithdraw.selector,
+            MarketsPlayer.recover.selector,
+            MarketsPlayer.payIncome.selector,
+            MarketsPlayer.claimIncome.selector,
+            MarketsPlayer.repayFromIncome.selector,
+            MarketsPlayer.showAlive.selector,
+            MarketsPlayer.movePrice.selector,
+            MarketsPlayer.govern.selector,
+            MarketsPlayer.pass.selector,
+            MarketsPlayer.donate.selector,
+            MarketsPlayer.misbehave.selector,
+            MarketsPlayer.arm.selector
+        ];
+}
+
+/// @dev Plays a history like one of the runner's, but the same each time. It checks the books after every eighth step.
+function playHistory(uint256 seed) returns (MarketsPlayer player) {
+    player = new MarketsPlayer();
+    bytes4[20] memory steps = listSteps();
+    for (uint256 i = 1; i <= 64; ++i) {
+        seed = uint256(keccak256(abi.encode(seed)));
+        Move memory m = Move(
+            uint8(seed),
+            uint8(seed >> 8),
+            uint8(seed >> 16),
+            uint64(seed >> 24),
+            (seed >> 88) % 2 == 1
+        );
+        (bool isDone, ) = address(player).call(abi.encodeWithSelector(steps[(seed >> 96) % steps.length], m));
+        require(
+            isDone || bytes(player.broken()).length != 0,
+            string.concat("step ", Strings.toString((seed >> 96) % steps.length), " reverted")
+        );
+        if (i % 8 == 0) player.checkBooks();
+    }
+}
+
+/// @title The markets keep the rules of `MarketsPlayer` after any steps.
 contract MarketsInvariants {
+    struct FuzzSelector {
+        address addr;
+        bytes4[] selectors;
+    }
+
     MarketsPlayer private _player;
-    IMarkets private _markets;
 
     function setUp() external {
         _player = new MarketsPlayer();
-        _markets = _player.markets();
     }
 
     function targetContracts() external view returns (address[] memory targets) {
@@ -464,130 +601,52 @@ contract MarketsInvariants {
         targets[0] = address(_player);
     }
 
-    function invariant_noStepBrokeARule() external view {
+    function targetSelectors() external view returns (FuzzSelector[] memory targets) {
+        bytes4[20] memory steps = listSteps();
+        targets = new FuzzSelector[](1);
+        targets[0] = FuzzSelector(address(_player), new bytes4[](steps.length));
+        for (uint256 i; i < steps.length; ++i) targets[0].selectors[i] = steps[i];
+    }
+
+    function invariant_noRuleIsBroken() external {
+        _player.checkBooks();
         require(bytes(_player.broken()).length == 0, _player.broken());
     }
 
-    function invariant_assetsCoverLiabilitiesToTheUnit() external view {
-        uint256 liabilities = _markets.incomeBook(address(_player.share())).cashAssets;
-        for (uint256 i; i < 2; ++i) {
-            Market memory totals = _player.marketAt(i);
-            assert(totals.totalBorrowAssets <= totals.totalSupplyAssets);
-            liabilities += totals.totalSupplyAssets - totals.totalBorrowAssets;
+    /// @dev Twelve histories, where the runner plays 64. Their number is limited by the runner's memory.
+    function test_historiesReachEveryState() external {
+        string[19] memory states = [
+            "a deposit",
+            "a withdrawal",
+            "a loan",
+            "held money that waits",
+            "a payout with debt",
+            "a payout without debt",
+            "held money that is taken back",
+            "a repayment",
+            "a partial release",
+            "shares that a debt keeps",
+            "a recovery of a debt and held money",
+            "a claim of income",
+            "a sweep",
+            "a sweep in a wind-up",
+            "held money in a wind-up",
+            "a first collection",
+            "a later collection",
+            "a collection of fees",
+            "a refused reentry"
+        ];
+        uint256[19] memory counts;
+        for (uint256 seed; seed < 12; ++seed) {
+            MarketsPlayer player = playHistory(seed);
+            require(bytes(player.broken()).length == 0, player.broken());
+            for (uint256 i; i < states.length; ++i) counts[i] += player.reachedCount(states[i]);
         }
-        uint256 assets = _player.loan().balanceOf(address(_markets)) - _player.donatedAssets();
-        // A last repayment that rounds up leaves a unit in the contract that no one is owed.
-        assert(assets >= liabilities);
-        assert(assets <= liabilities + _played());
-    }
-
-    function invariant_positionsAddUpToTheTotals() external view {
-        uint256 postedShares;
-        for (uint256 i; i < 2; ++i) {
-            Market memory totals = _player.marketAt(i);
-            (uint256 supplyShares, , ) = _markets.position(_player.idAt(i), _player.feeRecipient());
-            uint256 borrowShares;
-            for (uint256 j; j < 3; ++j) {
-                (uint256 supplied, uint256 borrowed, uint256 posted) = _markets.position(
-                    _player.idAt(i),
-                    _player.accounts(j)
-                );
-                assert(borrowed == 0 || posted > 0);
-                supplyShares += supplied;
-                borrowShares += borrowed;
-                postedShares += posted;
-            }
-            assert(supplyShares == totals.totalSupplyShares && borrowShares == totals.totalBorrowShares);
+        (bool isEnough, string memory report) = (true, "");
+        for (uint256 i; i < states.length; ++i) {
+            isEnough = isEnough && counts[i] >= 2;
+            report = string.concat(report, states[i], ": ", Strings.toString(counts[i]), "; ");
         }
-        MockShare share = _player.share();
-        assert(_markets.incomeBook(address(share)).postedShares == postedShares);
-        assert(share.balanceOf(address(_markets)) == postedShares + _player.donatedShares());
-    }
-
-    function invariant_incomeThatIsOwedIsThere() external view {
-        MockShare share = _player.share();
-        CollateralIncome.Book memory book = _markets.incomeBook(address(share));
-        uint256 owedAssets;
-        for (uint256 i; i < 2; ++i) {
-            for (uint256 j; j < 3; ++j) owedAssets += _markets.claimableIncome(_params(i), _player.accounts(j));
-        }
-        uint256 claimableAssets = share.claimableAssets(address(_markets));
-        assert(owedAssets <= book.cashAssets + claimableAssets);
-        assert(book.unclaimedAssets <= claimableAssets);
-    }
-
-    /// @dev A long game, the same each time. It shows that the steps succeed often enough to test the rules above. Its
-    /// length is limited by the runner's memory.
-    function test_everyVerbSucceedsOften() external {
-        uint256 seed = 1;
-        for (uint256 i; i < 700; ++i) {
-            seed = uint256(keccak256(abi.encode(seed)));
-            _play(seed);
-        }
-        _expect("supply", MarketsPlayer.supply.selector, 15);
-        _expect("withdraw", MarketsPlayer.withdraw.selector, 15);
-        _expect("borrow", MarketsPlayer.borrow.selector, 25);
-        _expect("repay", MarketsPlayer.repay.selector, 5);
-        _expect("supplyCollateral", MarketsPlayer.supplyCollateral.selector, 20);
-        _expect("withdrawCollateral", MarketsPlayer.withdrawCollateral.selector, 10);
-        _expect("liquidate", MarketsPlayer.liquidate.selector, 8);
-        _expect("flag", MarketsPlayer.flag.selector, 5);
-        _expect("unflag", MarketsPlayer.unflag.selector, 1);
-        _expect("pause", MarketsPlayer.pause.selector, 10);
-        _expect("misbehave", MarketsPlayer.misbehave.selector, 15);
-        _expect("liquidateIneligible", MarketsPlayer.liquidateIneligible.selector, 15);
-        require(_player.reentryCount() >= 200, string.concat("reentry ", Strings.toString(_player.reentryCount())));
-        require(_player.fullBonusCount() >= 1, string.concat("full ", Strings.toString(_player.fullBonusCount())));
-        _expect("claimIncome", MarketsPlayer.claimIncome.selector, 8);
-        _expect("repayFromIncome", MarketsPlayer.repayFromIncome.selector, 4);
-        _expect("dust", MarketsPlayer.dust.selector, 150);
-        this.invariant_noStepBrokeARule();
-        this.invariant_assetsCoverLiabilitiesToTheUnit();
-        this.invariant_positionsAddUpToTheTotals();
-        this.invariant_incomeThatIsOwedIsThere();
-    }
-
-    function _play(uint256 seed) private {
-        (uint8 which, uint8 who, uint8 victim) = (uint8(seed >> 8), uint8(seed >> 16), uint8(seed >> 24));
-        (uint64 amount, bool flag) = (uint64(seed >> 32), (seed >> 96) & 1 == 1);
-        uint256 verb = uint8(seed) % 27;
-        if (verb == 0) _player.supply(which, who, amount, flag);
-        if (verb == 1) _player.withdraw(which, who, amount, flag);
-        if (verb >= 2 && verb <= 5) _player.borrow(which, who, amount, flag);
-        if (verb == 6) _player.repay(which, who, amount, flag, who > 200);
-        if (verb == 7) _player.supplyCollateral(which, who, amount);
-        if (verb == 8) _player.withdrawCollateral(which, who, amount);
-        if (verb >= 9 && verb <= 11) _player.liquidate(which, who, victim, amount % 1e10, flag);
-        if (verb == 12 || verb == 13) _player.flag(which, who, victim);
-        if (verb == 14) _player.unflag(which, who, victim);
-        if (verb == 15) _player.pause(which, victim > 60);
-        if (verb == 16) _player.payIncome(amount);
-        if (verb == 17) _player.claimIncome(which, who);
-        if (verb == 18) _player.repayFromIncome(which, who);
-        if (verb == 19) _player.dust(which, who, uint16(amount), uint8(seed >> 104));
-        if (verb == 20 || verb == 21) _player.movePrice(amount);
-        if (verb == 22) _player.pass(uint32(amount));
-        if (verb == 24) _player.liquidateIneligible(which, who, victim, amount);
-        if (verb == 25) _player.misbehave(which, who, amount, victim);
-        if (verb == 26) _player.arm(victim, which, who);
-        if (verb == 23) flag ? _player.pass(uint32(amount) | 1) : _player.donate(uint32(amount), victim);
-    }
-
-    function _expect(string memory verb, bytes4 selector, uint256 least) private view {
-        uint256 doneCount = _player.doneCount(selector);
-        require(doneCount >= least, string.concat(verb, " ", Strings.toString(doneCount)));
-    }
-
-    /// @dev How many repayments there were: each may leave a unit.
-    function _played() private view returns (uint256) {
-        return
-            _player.doneCount(MarketsPlayer.repay.selector) +
-            _player.doneCount(MarketsPlayer.liquidate.selector) +
-            _player.doneCount(MarketsPlayer.dust.selector) +
-            _player.doneCount(MarketsPlayer.repayFromIncome.selector);
-    }
-
-    function _params(uint256 which) private view returns (MarketParams memory params) {
-        (params.loanToken, params.collateralToken, params.oracle, params.irm, params.lltv) = _player.params(which);
+        require(isEnough, report);
     }
 }
