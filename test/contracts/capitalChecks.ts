@@ -33,7 +33,7 @@ async function checkExchange(h: History, { exchange }: CapitalExchange, after: s
   }
 }
 
-/** Checks that a position is healthy after its owner has borrowed, withdrawn collateral or taken income. */
+/** Checks that a new loan is within its limit, and that income and shares leave for nothing only without debt. */
 export async function checkVerb(
   h: History,
   verb: string,
@@ -46,12 +46,16 @@ export async function checkVerb(
     const event = markets.interface.parseLog(log);
     if (!event || !["Borrow", "WithdrawCollateral", "TakeIncome"].includes(event.name)) continue;
     const { id, onBehalf } = event.args as unknown as { id: string; onBehalf: string };
+    if (event.name !== "Borrow") {
+      expect((await markets.position(id, onBehalf)).borrowShares, `debt, ${after}`).to.equal(0n);
+      continue;
+    }
     const health = await healthOf(
       h,
       onBehalf,
       places.find((place) => place.id === id)!,
     );
-    if (health !== undefined) expect(health.owed, `owed after its own verb, ${after}`).to.be.at.most(health.most);
+    expect(health?.owed, `owed after a loan, ${after}`).to.be.at.most(health?.most ?? 0n);
   }
 }
 
@@ -69,9 +73,11 @@ async function checkMarkets(h: History, after: string): Promise<void> {
       total.totalSupplyShares,
     );
     expect(sum(positions.map(({ borrowShares }) => borrowShares)), `debt, ${after}`).to.equal(total.totalBorrowShares);
-    const idle = total.totalSupplyAssets - total.totalBorrowAssets;
+    const collected = sum(await Promise.all(people.map((who) => markets.collectedAssets(id, who))));
+    const held = await Promise.all(people.map((who) => markets.heldLoan(id, who)));
+    const idle = total.totalSupplyAssets - total.totalBorrowAssets - collected;
     expect(idle, `liquidity, ${after}`).to.be.at.least(0n);
-    owedAssets += idle;
+    owedAssets += idle + sum(held.map(({ assets }) => assets));
   }
   expect(await asset.balanceOf(markets), `money of the markets, ${after}`).to.be.at.least(owedAssets);
   for (const { tokens } of deals) {

@@ -1,4 +1,3 @@
-import { MaxUint256 } from "ethers";
 import type { History, Verb } from "./capitalHistory.ts";
 import { UNIT } from "./capitalStage.ts";
 
@@ -75,10 +74,11 @@ export const CREDIT_VERBS: readonly Verb[] = [
     name: "borrow",
     weight: 6,
     run: async (h) => {
+      if (h.random.chance(0.7)) await h.stage.appraise();
       const { who, place } = await having(h, "collateralShares");
       const room = await roomOf(h, who.address, place);
       const assets = h.random.chance(0.5) ? room : h.random.part(room + UNIT) + 1n;
-      return h.credit.markets.connect(who).borrow(place.params, assets, 0, who, h.someone());
+      return h.credit.markets.connect(who).borrow(place.params, assets, 0, who, who);
     },
   },
   {
@@ -100,39 +100,36 @@ export const CREDIT_VERBS: readonly Verb[] = [
   {
     name: "repayFromIncome",
     weight: 2,
-    run: (h) => h.credit.markets.connect(h.someone()).repayFromIncome(h.market().params, h.someone()),
-  },
-  {
-    name: "liquidate",
-    weight: 8,
-    run: async (h) => {
-      const { who: borrower, place } = await having(h, "borrowShares");
-      const { borrowShares, collateralShares } = await h.credit.markets.position(place.id, borrower);
-      if (borrowShares === 0n) return undefined;
-      const byDebt = h.random.chance(0.5);
-      const part = h.random.part(byDebt ? borrowShares : collateralShares);
-      const by = h.credit.markets.connect(h.someone());
-      const [shares, debtShares] = byDebt ? [0n, part] : [part, 0n];
-      // An odd amount is a bid at any price. The others wait for the exit price.
-      return part % 2n === 1n
-        ? by.bid(place.params, borrower, shares, debtShares, 2n ** 192n, MaxUint256)
-        : by.liquidate(place.params, borrower, shares, debtShares, "0x");
-    },
-  },
-  {
-    name: "flag",
-    weight: 3,
     run: async (h) => {
       const { who, place } = await having(h, "borrowShares");
-      return h.credit.markets.connect(h.someone()).flag(place.params, who);
+      return h.credit.markets.connect(h.someone()).repayFromIncome(place.params, who);
+    },
+  },
+  { name: "showAlive", weight: 3, run: (h) => h.credit.showAlive(h.market()) },
+  {
+    name: "settleLoan",
+    weight: 6,
+    run: async (h) => {
+      const { who, place } = await having(h, "borrowShares");
+      if (h.random.chance(0.5)) await h.credit.showAlive(place);
+      return h.credit.markets.connect(h.someone()).settleLoan(place.params, who);
     },
   },
   {
-    name: "unflag",
+    name: "repayAndWithdraw",
+    weight: 2,
+    run: async (h) => {
+      const { who, place } = await having(h, "borrowShares");
+      const { collateralShares } = await h.credit.markets.position(place.id, who);
+      return h.credit.markets.connect(who).repayAndWithdraw(place.params, h.random.part(collateralShares), who, who);
+    },
+  },
+  {
+    name: "collect a deposit",
     weight: 1,
     run: async (h) => {
-      const { who, place } = await having(h, "borrowShares");
-      return h.credit.markets.connect(h.someone()).unflag(place.params, who);
+      const { who, place } = await having(h, "supplyShares");
+      return h.credit.markets.connect(who).collect(place.params, who, who);
     },
   },
   {

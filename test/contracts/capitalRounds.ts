@@ -13,7 +13,12 @@ export async function tryRoundTrip(h: History, trade: CapitalExchange, after: st
   const snapshot = await networkHelpers.takeSnapshot();
   /** Every call of a trip is in the same second. */
   const at = async () => networkHelpers.time.setNextBlockTimestamp(timeAt);
-  const had = await asset.balanceOf(who);
+  const readMoney = async () => {
+    let assets = await asset.balanceOf(who);
+    for (const { id } of h.credit.places) assets += (await h.credit.markets.heldLoan(id, who)).assets;
+    return assets;
+  };
+  const had = await readMoney();
   const kind = h.random.whole(0, 2);
   try {
     if (kind === 0) await thereAndBackInMarket(h, who, at);
@@ -24,7 +29,7 @@ export async function tryRoundTrip(h: History, trade: CapitalExchange, after: st
     await snapshot.restore();
     return false;
   }
-  const has = await asset.balanceOf(who);
+  const has = await readMoney();
   await snapshot.restore();
   expect(has, `a round trip of kind ${kind}, ${after}`).to.be.at.most(had);
   return true;

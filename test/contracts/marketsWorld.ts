@@ -7,9 +7,6 @@ export const { ethers, networkHelpers } = await network.create({
   override: { initialDate: "2030-01-10T08:00:00Z" },
 });
 
-/** A snapshot of the empty chain. Exact gas figures must be measured from it. */
-export const genesis = await networkHelpers.takeSnapshot();
-
 const accessManager = createRequire(import.meta.url)("@openzeppelin/contracts/build/contracts/AccessManager.json") as {
   abi: [];
   bytecode: string;

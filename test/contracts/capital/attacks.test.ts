@@ -1,5 +1,4 @@
 import { expect } from "chai";
-import { MaxUint256 } from "ethers";
 import { capitalFixture, type CapitalFixture } from "../capitalFixture.ts";
 import { addFacility, addLot } from "../capitalMore.ts";
 import { A, B, DAY, R, RENT, UNIT } from "../capitalStage.ts";
@@ -24,61 +23,45 @@ describe("Capital, attacked", () => {
     await w.appraise();
   };
 
-  describe("liquidation", () => {
-    /** Buys some of Dave's residual shares at the asked price, whatever it is. */
-    const seize = (by: CapitalFixture["erin"], shares: bigint) =>
-      w.markets.connect(by).bid(w.residual.params, w.dave, shares, 0, MaxUint256, MaxUint256);
+  describe("a borrower that is shut out", () => {
+    /** Pays the first date, and checks that a stranger can then repay a part of Alice's debt with her income. */
+    const expectSwept = async () => {
+      const { asset, markets, senior, deal1, mallory, alice } = w;
+      await asset.connect(mallory).transfer(deal1.facility, 60_000n * UNIT);
+      await deal1.facility.sync();
+      await w.networkHelpers.time.increaseTo(await deal1.facility.nextPaymentAt());
+      await deal1.facility.distribute();
+      await markets.connect(mallory).repayFromIncome(senior.params, alice);
+      expect((await markets.market(senior.id)).totalBorrowAssets).to.be.below(39_000n * UNIT);
+    };
 
-    beforeEach(async () => {
-      await w.indebt();
-      await w.reprice(190);
+    it("by the stablecoin is swept like any other", async () => {
+      await w.asset.setBlacklisted(w.alice, true);
+      await expectSwept();
     });
 
-    it("a borrower that the stablecoin blacklisted is liquidated like any other", async () => {
-      const { asset, dave, erin, deal1 } = w;
-      await asset.setBlacklisted(dave, true);
-      const had = await deal1.tokens[R]!.balanceOf(erin);
-      await seize(erin, 1_000n * UNIT);
-      expect((await deal1.tokens[R]!.balanceOf(erin)) - had).to.equal(1_000n * UNIT);
-    });
-
-    it("a borrower that the gate froze is liquidated, and takes neither shares nor income out", async () => {
-      const { gate, markets, residual, senior, alice, bob, dave, erin } = w;
-      await gate.freeze(dave, true);
+    it("by the gate is swept, and takes neither shares nor income out, even without debt", async () => {
+      const { gate, markets, senior, alice, bob } = w;
       await gate.freeze(alice, true);
-      await seize(erin, 1_000n * UNIT);
+      await expectSwept();
+      await markets.connect(alice).repay(senior.params, 0, 2n ** 120n, alice, "0x");
       for (const to of [alice, bob]) {
         await expect(markets.connect(alice).withdrawCollateral(senior.params, UNIT, alice, to)).to.revert(w.ethers);
         await expect(markets.connect(alice).claimIncome(senior.params, alice, to)).to.revert(w.ethers);
       }
-      await markets.connect(alice).repay(senior.params, UNIT, 0, alice, "0x");
-      await markets.connect(bob).repay(residual.params, UNIT, 0, dave, "0x");
     });
 
-    it("an account that may not hold the class cannot seize it", async () => {
-      const { gate, provider, mallory, erin, deal1 } = w;
-      await gate.connect(provider).revoke(erin);
-      for (const by of [mallory, erin]) {
-        await expect(seize(by, UNIT))
-          .to.be.revertedWithCustomError(deal1.tokens[R]!, "ERC7943CannotReceive")
-          .withArgs(by.address);
-      }
-    });
-
-    it("a borrower whose credential expired can repay, add collateral and be liquidated, but cannot take its shares back", async () => {
-      const { gate, provider, markets, residual, dave, erin, alice, deal1 } = w;
-      await gate.connect(provider).revoke(dave);
-      const own = markets.connect(dave);
-      await own.repay(residual.params, 20_000n * UNIT, 0, dave, "0x");
-      await own.supplyCollateral(residual.params, UNIT, dave, "0x");
-      await expect(own.withdrawCollateral(residual.params, UNIT, dave, dave)).to.be.revertedWithCustomError(
-        deal1.tokens[R]!,
+    it("by a revoked credential can repay and post, and release shares only to another holder", async () => {
+      const { gate, provider, markets, senior, alice, bob, deal1 } = w;
+      await gate.connect(provider).revoke(alice);
+      const own = markets.connect(alice);
+      await own.repay(senior.params, 20_000n * UNIT, 0, alice, "0x");
+      await own.supplyCollateral(senior.params, UNIT, alice, "0x");
+      await expect(own.repayAndWithdraw(senior.params, UNIT, alice, alice)).to.be.revertedWithCustomError(
+        deal1.tokens[A]!,
         "ERC7943CannotReceive",
       );
-      await own.withdrawCollateral(residual.params, UNIT, dave, alice);
-      await w.reprice(175);
-      await w.refresh(25);
-      await seize(erin, UNIT);
+      await own.repayAndWithdraw(senior.params, UNIT, alice, bob);
     });
   });
 
@@ -89,7 +72,7 @@ describe("Capital, attacked", () => {
       const cannot = "ERC7943CannotReceive";
       await expect(token.connect(alice).transfer(mallory, 1)).to.be.revertedWithCustomError(token, cannot);
       await expect(
-        markets.connect(alice).withdrawCollateral(senior.params, 1, alice, mallory),
+        markets.connect(alice).repayAndWithdraw(senior.params, 1, alice, mallory),
       ).to.be.revertedWithCustomError(token, cannot);
       await expect(
         markets.connect(alice).supplyCollateral(senior.params, UNIT, mallory, "0x"),
@@ -218,9 +201,8 @@ describe("Capital, attacked", () => {
   });
 
   describe("bad news", () => {
-    it("a loss goes through the facility's residual, then its classes, then loans, in that order", async () => {
-      const { valuation, deal1, markets, residual, senior, dave, erin } = w;
-      await w.indebt();
+    it("a loss goes through the facility's residual, then its classes, in that order", async () => {
+      const { valuation, deal1 } = w;
       const worth = async () =>
         Promise.all([A, B, R].map(async (i) => (await valuation.classValue(deal1.facility, i)).exitAssets));
       const [a0, b0, r0] = await worth();
@@ -238,30 +220,6 @@ describe("Capital, attacked", () => {
       expect(path.at(-1)![2], "the residual is gone").to.equal(0n);
       expect(path.at(-1)![1]).to.be.below(b0!);
       expect(r0).to.be.above(0n);
-      // Worthless collateral is liquidated at a price of zero. The lenders bear the loss at once and in proportion.
-      await w.lowerToExit(residual, dave.address);
-      await markets.connect(erin).liquidate(residual.params, dave, 2n ** 90n, 0, "0x");
-      expect(await markets.position(residual.id, dave)).to.deep.equal([0n, 0n, 0n]);
-      expect((await markets.position(senior.id, w.alice)).borrowShares).to.be.above(0n);
-    });
-
-    it("the suppliers alone bear bad debt, in the liquidation that takes the last collateral", async () => {
-      const { markets, residual, senior, dave, erin } = w;
-      await w.indebt();
-      await w.reprice(182);
-      await w.reprice(166);
-      await w.refresh(25);
-      await w.reprice(166);
-      const other = await markets.market(senior.id);
-      // The liquidation takes place once the asked price has fallen to the collateral's exit price.
-      await w.lowerToExit(residual, dave.address);
-      const before = await markets.market(residual.id);
-      await markets.connect(erin).liquidate(residual.params, dave, 2n ** 90n, 0, "0x");
-      const after = await markets.market(residual.id);
-      expect(await markets.position(residual.id, dave)).to.deep.equal([0n, 0n, 0n]);
-      expect(after.totalBorrowAssets).to.equal(0n);
-      expect(after.totalSupplyAssets).to.be.below(before.totalSupplyAssets);
-      expect((await markets.market(senior.id)).totalSupplyAssets).to.equal(other.totalSupplyAssets);
     });
   });
 });

@@ -15,7 +15,7 @@ const stepCount = Number(process.env["CAPITAL_STEPS"] ?? 150);
 
 describe("Capital, in random histories", () => {
   for (const seed of seeds) {
-    it(`seed ${seed}: contracts hold what they owe, no round trip pays, nobody makes its own position unhealthy`, async function () {
+    it(`seed ${seed}: contracts hold what they owe, no round trip pays, no loan exceeds its limit`, async function () {
       this.timeout(3_600_000);
       const stage = await capitalStage();
       const credit = await openMarkets(stage);

@@ -20,18 +20,16 @@ const VERBS: readonly Verb[] = [
     "Markets.withdraw",
     ({ markets, senior, erin }) => markets.connect(erin).withdraw(senior.params, 500_000n * UNIT, 0, erin, erin),
   ],
+  ["Markets.settleLoan", ({ markets, senior, alice }) => markets.settleLoan(senior.params, alice)],
   [
-    "Markets.borrow",
-    ({ markets, senior, alice }) => markets.connect(alice).borrow(senior.params, 1_000n * UNIT, 0, alice, alice),
+    "Markets.repayAndWithdraw",
+    ({ markets, senior, alice }) => markets.connect(alice).repayAndWithdraw(senior.params, 1_000n * UNIT, alice, alice),
   ],
   [
     "Markets.repay",
     ({ markets, senior, alice }) => markets.connect(alice).repay(senior.params, 40_000n * UNIT, 0, alice, "0x"),
   ],
-  [
-    "Markets.claimIncome",
-    ({ markets, senior, alice }) => markets.connect(alice).claimIncome(senior.params, alice, alice),
-  ],
+  ["Markets.claimIncome", ({ markets, senior, bob }) => markets.connect(bob).claimIncome(senior.params, bob, bob)],
   [
     "Markets.repayFromIncome",
     ({ markets, senior, alice }) => markets.connect(alice).repayFromIncome(senior.params, alice),
@@ -55,8 +53,8 @@ describe("Capital, read midway", () => {
 
   before(async () => {
     w = await capitalFixture();
-    const { valuation, markets, senior, residual, deal1, leases, mallory, alice, oracleOf } = w;
-    const [classOracle, facilityAt] = [await oracleOf(residual), await deal1.facility.getAddress()];
+    const { valuation, markets, senior, deal1, leases, mallory, alice, bob, oracleOf } = w;
+    const [classOracle, facilityAt] = [await oracleOf(senior), await deal1.facility.getAddress()];
     const call = (place: BaseContract, name: string, args: unknown[] = []): View => [
       ...([name, place, place.interface.encodeFunctionData(name, args)] as const),
     ];
@@ -66,9 +64,11 @@ describe("Capital, read midway", () => {
       call(classOracle, "price"),
       call(markets, "market", [senior.id]),
       call(markets, "position", [senior.id, alice.address]),
-      call(markets, "claimableIncome", [senior.params, alice.address]),
+      call(markets, "heldLoan", [senior.id, alice.address]),
+      ...[alice, bob].map(({ address }) => call(markets, "claimableIncome", [senior.params, address])),
       ...[await markets.getAddress(), alice.address].map((who) => call(deal1.tokens[A]!, "claimableAssets", [who])),
     ];
+    await markets.connect(bob).supplyCollateral(senior.params, 10_000n * UNIT, bob, "0x");
     // Rent is paid and waits, a payment date has income for all, everybody owes something.
     const leaseId = await w.openLease(1n, mallory, { baseRentAssets: 100_000n * UNIT, periodCount: 2 });
     const { untilAt } = await leases.periodAt(leaseId, 0);
@@ -86,6 +86,8 @@ describe("Capital, read midway", () => {
     await w.networkHelpers.time.increaseTo((await deal1.facility.nextPaymentAt()) - 7_200n);
     await w.fixYesterday(200);
     await w.appraise();
+    await markets.connect(alice).borrow(senior.params, 1_000n * UNIT, 0, alice, alice);
+    await w.showAlive(senior);
     await w.networkHelpers.time.increase(7_200);
     await w.networkHelpers.mine();
     expect(await markets.claimableIncome(senior.params, alice)).to.be.above(0n);

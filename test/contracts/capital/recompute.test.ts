@@ -2,7 +2,7 @@ import { expect } from "chai";
 import type { Interface, LogDescription } from "ethers";
 import { CREDIT_VERBS } from "../capitalCredit.ts";
 import { at } from "../facilityWorld.ts";
-import { eventsOf, Fold, max } from "../capitalFold.ts";
+import { eventsOf, Fold } from "../capitalFold.ts";
 import { openExchange, type CapitalExchange } from "../capitalExchange.ts";
 import { DEAL_VERBS, History } from "../capitalHistory.ts";
 import { MarketFold } from "../capitalLedger.ts";
@@ -31,7 +31,7 @@ async function follower(stage: CapitalStage, { markets, places }: CapitalMarkets
   const limits = { maxAge: BigInt(MAX_AGE_SEC) };
   const lot = { commissionedAt: BigInt(COMMISSIONED_AT), haircutBps: HAIRCUT_BPS };
   const values = new Values(limits, new Map(COSTS.map((cost, i) => [BigInt(i + 1), { ...lot, cost }])));
-  const loans = new Map(places.map(({ id, params }) => [id, new MarketFold(params.lltv, 0n)]));
+  const loans = new Map(places.map(({ id }) => [id, new MarketFold()]));
   const { exchange, orders } = trade;
   const interfaces = new Map<string, Interface>();
   const tokens = deals.flatMap((deal) => deal.tokens);
@@ -62,23 +62,7 @@ async function follower(stage: CapitalStage, { markets, places }: CapitalMarkets
     const loan = loans.get(String(event.args[0]));
     if (loan === undefined) return;
     if (event.name === "CreateMarket") loan.accruedAt = nowAt;
-    else if (event.name === "Liquidate") loan.liquidate(event.args, pricesOf(String(event.args[0]), nowAt), nowAt);
     else loan.read(event, nowAt);
-  };
-  /** What a unit of a market's collateral is worth at exit, and at entry or by its claim; scaled by 1e36. */
-  const pricesOf = (id: string, nowAt: bigint): [exit: bigint, entry: bigint] => {
-    const { deal, classIndex } = places.find((place) => place.id === id)!;
-    const folded = fold.facilities[deal]!;
-    const [exit, entry] = values.classes(fold, folded, nowAt).map((all) => all[classIndex]!) as [bigint, bigint];
-    const shares = PARTS[deal]![classIndex]!;
-    const perShare = (assets: bigint) => ((assets * 10n ** 18n) / shares) * 10n ** 18n;
-    const entryPrice = entry > exit ? (entry * 10n ** 36n) / shares : perShare(exit);
-    return [perShare(exit), max(entryPrice, perShare(claimOf(deal, classIndex, nowAt)))];
-  };
-  const claimOf = (deal: number, classIndex: number, nowAt: bigint): bigint => {
-    const folded = fold.facilities[deal]!;
-    if (classIndex + 1 === folded.classes.length) return folded.classes[classIndex]!.outstanding;
-    return fold.enforcement(folded, 2n ** 128n, nowAt)[classIndex]!;
   };
   let filled: string[] = [];
   let feeBps = 0n;
@@ -161,10 +145,12 @@ async function compareLoans(h: History, { loans }: Follower, after: string) {
       total.totalBorrowAssets,
       total.totalBorrowShares,
     ]);
-    for (const [who, { supply, debt, collateral }] of loan.loans) {
+    for (const [who, { supply, debt, collateral, held, collected }] of loan.loans) {
       const position = await markets.position(id, who).catch(() => undefined);
       if (position === undefined) continue;
       expect([supply, debt, collateral], `position ${after}`).to.deep.equal([...position]);
+      const money = [(await markets.heldLoan(id, who)).assets, await markets.collectedAssets(id, who)];
+      expect([held, collected], `held and collected ${after}`).to.deep.equal(money);
     }
   }
 }
@@ -195,5 +181,6 @@ describe("Capital, recomputed from events", () => {
       if (i % 10 === 0) await compareLoans(history, following, `after ${i} ${verb.name}`);
     }
     expect(history.done.size, "verbs that were done").to.be.above(25);
+    expect([...history.done.keys()]).to.include.members(["borrow", "settleLoan"]);
   });
 });

@@ -11,24 +11,21 @@ describe("Capital, when values move or fail", () => {
 
   before(async () => {
     w = await capitalFixture();
-    await w.indebt();
     await w.refresh(2);
     snapshot = await w.networkHelpers.takeSnapshot();
   });
   afterEach(() => snapshot.restore());
 
-  it("a price that moves slowly is followed, and a loan that it leaves short is liquidated", async () => {
-    const { markets, residual, dave, erin, valuation, deal1 } = w;
-    const before = await valuation.classValue(deal1.facility, R);
-    await w.reprice(190);
-    const after = await valuation.classValue(deal1.facility, R);
-    expect(after.exitAssets).to.be.below(before.exitAssets);
-    await w.lowerToExit(residual, dave.address);
-    await markets.connect(erin).liquidate(residual.params, dave, UNIT, 0, "0x");
-    await expect(markets.connect(dave).borrow(residual.params, 1, 0, dave, dave)).to.be.revertedWithCustomError(
+  it("a falling price is followed; it limits new loans, and takes no share from a running one", async () => {
+    const { markets, senior, alice } = w;
+    const [had, most] = [await markets.position(senior.id, alice), await w.mostOf(senior, alice.address)];
+    for (let cents = 180; cents > 55; cents = Math.round(cents * 0.88)) await w.reprice(cents);
+    expect(await w.mostOf(senior, alice.address)).to.be.below((most * 8n) / 10n);
+    await expect(markets.connect(alice).borrow(senior.params, 1, 0, alice, alice)).to.be.revertedWithCustomError(
       markets,
       "Market_Unhealthy",
     );
+    expect(await markets.position(senior.id, alice)).to.deep.equal(had);
   });
 
   it("a value that falls by an eighth at once is usable at once", async () => {
@@ -71,7 +68,7 @@ describe("Capital, when values move or fail", () => {
     },
   };
   for (const [what, make] of Object.entries(stale)) {
-    it(`${what}: no debt, no liquidation; all exits are open`, async () => {
+    it(`${what}: no loan and no deposit; all exits are open`, async () => {
       await make(w);
       await expectClosed(w, "Valuation_Stale");
     });

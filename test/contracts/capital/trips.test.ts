@@ -82,6 +82,7 @@ describe("Capital, round trips", () => {
           ? m.encodeFunctionData("repay", [params, 0, borrowShares, self, "0x"])
           : m.encodeFunctionData("accrueInterest", [params]),
       ),
+      await leg(markets, m.encodeFunctionData("settleLoan", [params, self])),
       await leg(markets, m.encodeFunctionData("withdrawCollateral", [params, collateralShares, self, self])),
       await leg(markets, m.encodeFunctionData("withdraw", [params, 0, supplyShares, self, self])),
     ];

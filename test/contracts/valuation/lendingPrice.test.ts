@@ -22,10 +22,10 @@ async function deployBare() {
   return { ...world, deployPrice, source: await deployPrice(0) };
 }
 
-/** Lots 1, 3 and 5 have eight GPUs each, and cost 10, 30 and 60. They keep that value. */
+/** Lots 1, 3 and 5 have eight GPUs each, and cost 10, 30 and 60. They stay worth half of that. */
 async function deployPledged() {
   const world = await deployBare();
-  await world.valuation.setCurve(MODEL, world.startAt, 90n * DAY_SEC, 0, [10_000, 10_000]);
+  await world.valuation.setCurve(MODEL, world.startAt, 90n * DAY_SEC, 0, [5000, 5000]);
   for (const [lotId, cost] of [
     [1, 10],
     [3, 30],
@@ -49,12 +49,12 @@ describe("ClassPrice for loans", () => {
       .withArgs(...facts);
 
   describe("price", () => {
-    /** Lets lot 5 to a rated lessee for three years, and returns the exit price. Capital is 300, and hardware 100. */
+    /** Lets lot 5 to a rated lessee for three years, and returns the exit price. Capital is 350, and hardware 50. */
     const letAt = async (baseRentAssets: bigint) => {
       const { terms, status } = await leaseOf(w, { lotId: 5, baseRentAssets });
       await w.letting.setLease(1, terms, status);
       await w.seams.setListed(5, 1);
-      await w.seams.setRent(usd(200));
+      await w.seams.setRent(usd(150));
       await w.valuation.rate(w.lessee, { asOfAt: w.startAt, maxAgeSec: 400n * DAY_SEC, lesseeBucket: 0 });
       await w.valuation.appraise(w.seams, [1, 3, 5]);
       return (await w.valuation.classPriceWad(w.seams, 0)) * WAD;
