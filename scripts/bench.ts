@@ -9,7 +9,7 @@ const { only, json, data, lots, rows: picked, ...scale } = readBenchOptions(proc
 
 // Each group imports its modules only when it is measured.
 const MEASURES: Record<Group, () => Promise<Row[]>> = {
-  gas: async () => (await import("./bench/gas.ts")).gasRows(log),
+  gas: async () => (await import("./bench/gas.ts")).gasRows(),
   ingest: async () => (await import("./bench/machine.ts")).ingestRows(log),
   epoch: async () => (await import("./bench/machine.ts")).epochRows(log),
   api: async () => (await import("./bench/api.ts")).apiRows(log, data),

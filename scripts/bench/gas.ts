@@ -1,20 +1,29 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
+import { network } from "hardhat";
+
+import { send } from "../../server/protocol/contracts.ts";
 import { runTests } from "../checks/runner.ts";
-import { marketRows, plainTransferGas } from "./markets.ts";
 import { type Row, rowOf } from "./rows.ts";
 
 // The measurements that `npm run snapshots` writes. Their unit is gas.
 const SNAPSHOT = "test/snapshots/gas";
 const YEAR = "Telemetry.submit after a year";
 
-/** Gas of our markets beside Morpho Blue, and of the hot paths that have a target of their own. */
-export async function gasRows(log: (line: string) => void): Promise<Row[]> {
-  return [...(await marketRows(log)), ...(await pathRows())];
+/** The gas of an OpenZeppelin ERC-20 transfer between two accounts that both hold some of the token. */
+async function plainTransferGas(): Promise<number> {
+  const connection = await network.create();
+  const [from, to] = await connection.ethers.getSigners();
+  const token = await connection.ethers.deployContract("TestStable");
+  for (const holder of [from!, to!]) await token.mint(holder, 10n ** 12n);
+  const { gasUsed } = await send(token.transfer(to!, 10n ** 9n));
+  await connection.close();
+  return Number(gasUsed);
 }
 
-async function pathRows(): Promise<Row[]> {
+/** Gas of the hot paths that have a target of their own. */
+export async function gasRows(): Promise<Row[]> {
   const { failed, isLate } = await runTests("mocha", [`${SNAPSHOT}.test.ts`], { shown: process.stderr });
   if (isLate === true) throw new Error("measuring the gas took too long; run it again with less load on this machine");
   if (failed > 0)
@@ -54,6 +63,12 @@ export function snapshotRows(snapshot: Record<string, number>, transferGas: numb
       unit,
       target: 800_000,
       value: measured(`${YEAR}, 5 signatures, lots: 100`),
+    }),
+    rowOf({
+      name: "showing the life of 100 lots",
+      unit,
+      target: 2 ** 24, // what Ethereum allows one transaction
+      value: measured("ClassPrice.showAlive, 100 lots"),
     }),
     rowOf({ name: "buying an hour", unit, target: 250_000, value: measured("ComputeMarket.buy, an hour") }),
     // Leaving and proving are to cost no more than buying may.

@@ -18,8 +18,8 @@ const gas = { name: "supply", unit: "gas" };
 describe("npm run bench", () => {
   describe("a row", () => {
     it("shows its peer's value, which is the target unless another is given", () => {
-      const peer = { name: "Morpho Blue", value: 80_000 };
-      const beside = { ...gas, peer: "Morpho Blue", peerValue: 80_000 };
+      const peer = { name: "OpenZeppelin", value: 80_000 };
+      const beside = { ...gas, peer: "OpenZeppelin", peerValue: 80_000 };
       expect(rowOf({ ...gas, value: 60_000, peer })).to.deep.equal({
         ...beside,
         value: 60_000,

@@ -8,9 +8,9 @@ import { ALL, AUCTIONED, computeStage, floorOf, hour, partOf } from "../contract
 import { networkHelpers as exchangeClock, SHARES, stage } from "../contracts/exchangeWorld.ts";
 import { createWorld, US, USD } from "../contracts/facilityWorld.ts";
 import { ENDS, leasedStage, networkHelpers as leaseClock } from "../contracts/leasesStage.ts";
-import { deployIndebted, genesis, pass, usd } from "../contracts/marketsWorld.ts";
 import { CHALLENGE_SEC, deployRegistry, deployTelemetry, idle, later, Pen, registerLots, START_AT } from "../contracts/reports.ts";
 import { nextReport } from "../contracts/telemetryYear.ts";
+import { measureLending } from "./lendingGas.ts";
 import { matchSnapshot, sortedJson } from "./snapshot.ts";
 
 // To add a path: drive it here as its users meet it in steady state (storage in use where it is in use in life), with
@@ -187,23 +187,9 @@ describe("gas of the hot paths", () => {
     await gas("ClassToken.transfer, to a newcomer, with lock-ups and a limit", newcomer);
   });
 
-  it("Markets", async () => {
-    await genesis.restore(); // addresses, and with them the zero bytes of calldata, depend on what was deployed before
-    const { markets, params, lender, borrower } = await deployIndebted();
-    const asBorrower = markets.connect(borrower);
-    await pass(3600n);
-    await gas("Markets.supply", markets.connect(lender).supply(params, usd(1000), 0, lender, "0x"));
-    await pass(3600n);
-    await gas("Markets.supplyCollateral", asBorrower.supplyCollateral(params, usd(100), borrower, "0x"));
-    await pass(3600n);
-    await gas("Markets.borrow", asBorrower.borrow(params, usd(100), 0, borrower, borrower));
-    await pass(3600n);
-    await gas("Markets.repay", asBorrower.repay(params, usd(100), 0, borrower, "0x"));
-    await pass(3600n);
-    await gas("Markets.withdraw", markets.connect(lender).withdraw(params, usd(100), 0, lender, lender));
-    await pass(3600n);
-    await gas("Markets.withdrawCollateral", asBorrower.withdrawCollateral(params, usd(10), borrower, borrower));
-  });
+  for (const [lotCount, lots] of [[1, "1 lot"], [100, "100 lots"]] as const) {
+    it(`Markets and ClassPrice, with ${lots}`, () => measureLending(lotCount, (name, sent) => gas(`${name}, ${lots}`, sent)));
+  }
 
   it("ShareExchange", async () => {
     const { exchange, alice, carol, selling, buying, sign, fill, settle } = await exchangeClock.loadFixture(stage);
