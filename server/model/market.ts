@@ -196,8 +196,6 @@ export function measureLoan(
   };
 }
 
-export const healthOf = measureLoan; // GOES
-
 /** Computes the effect of an operation. Refuses what the contract refuses, with the same error. */
 export function effectOf(
   verb: MarketVerb,

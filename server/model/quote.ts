@@ -1,11 +1,10 @@
-import { min, sum } from "../protocol/bigints.ts";
+import { min } from "../protocol/bigints.ts";
 import type { CalendarDate } from "../schemas/facilities.ts";
 import type { ClassValue } from "../schemas/values.ts";
-import { BPS, WAD, YEAR_SEC } from "../protocol/units.ts";
-import { PRICE_SCALE } from "./market.ts";
+import { BPS, WAD } from "../protocol/units.ts";
 import { yearlyRate } from "./yields.ts";
 
-// Projections from a class's coming payments: the yield at a price, and a loan's course over the payment dates.
+// The yield of a class at a price, from its coming payments.
 
 /** A class now, and what it pays if it follows its schedule. Without a schedule it has no dates. */
 export interface ClassPlan {
@@ -70,73 +69,4 @@ function yieldBpsAt({ nowAt, shares, dates }: ClassPlan, dirtyWad: bigint): numb
   const paid = { at: Number(nowAt), assets: -((shares * dirtyWad) / WAD) };
   const rate = yearlyRate([paid, ...dates.map(({ dueAt, assets }) => ({ at: Number(dueAt), assets }))]);
   return rate === null ? null : Math.round(rate * Number(BPS));
-}
-
-/** A loan against shares of a class. `price` is scaled as a market's. */
-export interface Loan {
-  readonly collateralShares: bigint;
-  readonly owedAssets: bigint;
-  readonly price: bigint;
-  readonly lltvWad: bigint;
-  /** Yearly and compounded. */
-  readonly borrowRateBps: number;
-  /** Income of the collateral that waits in the market. */
-  readonly incomeAssets: bigint;
-}
-
-/** A loan after a payment date of its collateral. */
-export interface LoanDate {
-  readonly dueAt: bigint;
-  /** What the shares pay on that date, and their value afterwards. */
-  readonly paidAssets: bigint;
-  readonly collateralAssets: bigint;
-  /** If every payment goes to the loan: the interest since the date before, the repayment, and the debt that is left. */
-  readonly interestAssets: bigint;
-  readonly repaidAssets: bigint;
-  readonly owedAssets: bigint;
-  /** The debt if nothing is ever repaid. */
-  readonly keptAssets: bigint;
-}
-
-export interface LoanCourse {
-  readonly dates: readonly LoanDate[];
-  /** The dates on which a payment goes to the loan. */
-  readonly repayments: readonly LoanDate[];
-  readonly interestAssets: bigint;
-  /** The first date after which the loan can be liquidated: if nothing is repaid, and although every payment repays it. */
-  readonly keptFatal: LoanDate | undefined;
-  readonly repaidFatal: LoanDate | undefined;
-}
-
-/**
- * A loan over the coming payment dates; undefined without debt or schedule. A date takes its interest and principal out
- * of the share's price, and the market does not count that income as collateral. The price keeps its ratio to what the
- * class is owed, and the rate of the loan stays as it is.
- */
-export function loanCourseOf(plan: ClassPlan, loan: Loan): LoanCourse | undefined {
-  if (loan.owedAssets === 0n || plan.owedAssets === 0n || plan.dates.length === 0) return undefined;
-  const worthAssets = (loan.collateralShares * loan.price) / PRICE_SCALE;
-  const grown = (assets: bigint, sec: bigint) =>
-    BigInt(Math.ceil(Number(assets) * (1 + loan.borrowRateBps / Number(BPS)) ** (Number(sec) / Number(YEAR_SEC))));
-  let [fromAt, keptAssets] = [plan.nowAt, loan.owedAssets];
-  let owedAssets = loan.owedAssets - min(loan.incomeAssets, loan.owedAssets);
-  const dates = plan.dates.map(({ dueAt, assets, leftAssets }) => {
-    const paidAssets = (assets * loan.collateralShares) / plan.shares;
-    const interestAssets = grown(owedAssets, dueAt - fromAt) - owedAssets;
-    const repaidAssets = min(paidAssets, owedAssets + interestAssets);
-    owedAssets += interestAssets - repaidAssets;
-    keptAssets = grown(keptAssets, dueAt - fromAt);
-    fromAt = dueAt;
-    const collateralAssets = (worthAssets * leftAssets) / plan.owedAssets;
-    return { dueAt, paidAssets, collateralAssets, interestAssets, repaidAssets, owedAssets, keptAssets };
-  });
-  const fatal = (debt: "keptAssets" | "owedAssets") =>
-    dates.find((date) => date[debt] * WAD > date.collateralAssets * loan.lltvWad);
-  return {
-    dates,
-    repayments: dates.filter(({ repaidAssets }) => repaidAssets > 0n),
-    interestAssets: sum(dates.map(({ interestAssets }) => interestAssets)),
-    keptFatal: fatal("keptAssets"),
-    repaidFatal: fatal("owedAssets"),
-  };
 }
