@@ -44,7 +44,7 @@ const wad = (percent: number) => String((WAD * BigInt(percent)) / 100n);
 /** A prospect that loses a part of a holding's value, or with `owedBps` of a debt of so much a share. */
 const losing = (lossBps: number, owedBps?: bigint) => ({
   lossBps,
-  findLoss: ({ shares, assets }: Held) => findLossOn(owedBps ? (shares * owedBps) / 10_000n : assets!, lossBps),
+  findLoss: ({ shares, assets }: Held) => findLossOn(owedBps ? (shares * owedBps) / 10_000n : (assets ?? 0n), lossBps),
 });
 type Changes = Record<string, object | null | undefined>;
 

@@ -103,8 +103,8 @@ export function LendPart({ market, own, tabs, formatter, isAlarmed }: PartProps 
           <Loss scenario="Downturn" outlook={outlook} formatter={formatter} />
         </div>
       )}
-      <Caution lead={isWindingUp ? "" : words.onlyWhatYouCanLose}>
-        {formatter.sentences([!isWindingUp && words.shared, words.canTakeAll])}
+      <Caution lead={isWindingUp ? words.canTakeAll : words.isTerm}>
+        {!isWindingUp && formatter.sentences([words.shared, words.canTakeAll])}
       </Caution>
     </>
   );

@@ -38,7 +38,7 @@ export function ComingSection({ books, coming }: { books: Books; coming: Coming 
   const total = sumPayments(payments, decimalCount);
   const parts = PAYMENT_PARTS.filter((part) => total[part] > 0n);
   const hasVault = listVaults(books).some(({ valueAssets }) => valueAssets !== "0");
-  const lends = books.portfolio.loans.some(({ supplyAssets }) => supplyAssets !== "0");
+  const lends = books.portfolio.loans.some(({ supplyAssets, isWindingUp }) => supplyAssets !== "0" && !isWindingUp);
   const growing = hasVault || lends ? words.growing[!lends ? "vault" : hasVault ? "both" : "lent"] : "";
   const columns: Column<Payment>[] = [
     { title: words.due, cell: ({ dueAt }) => dateText(dueAt, language) },

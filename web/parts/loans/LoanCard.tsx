@@ -26,7 +26,7 @@ interface TileProps {
   children: ReactNode;
 }
 
-/** A rate or a loss in a row of three. */
+/** A rate or a loss in a row of tiles. */
 export function Tile({ label, note, className = "figure", isPending = false, children }: TileProps) {
   const id = useId();
   return (
