@@ -8,6 +8,8 @@ import { nameOf } from "./wording.ts";
 
 // What a depositor is told. Nobody sells shares for it, and the first to withdraw gets the idle cash, so nothing waits.
 
+const COLLECT = ["invest", "withdraw", "--amount", "all"];
+
 export interface Deposit {
   readonly facility: Facility;
   /** Those that pay the facility, the oldest first. */
@@ -49,8 +51,6 @@ export function listDepositNotices(place: LoanPlace, deposit: Deposit): Notice[]
     ...(collectableAssets === 0n ? [] : [describeClaim(place, `collect/${collectableAssets}`, claim, COLLECT)]),
   ];
 }
-
-const COLLECT = ["withdraw", "--amount", "all"];
 
 function listTroubles({ facility, leases }: Deposit): { key: string; text: string }[] {
   // A former lessee's default says nothing about a lot that is let again.

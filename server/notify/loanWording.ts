@@ -35,7 +35,8 @@ export interface OlderLoan {
   readonly price: bigint | null;
 }
 
-const SETTLE = ["settle"];
+/** It shows life, and pays out or takes back. */
+const SETTLE = ["exit", "claim"];
 
 const OBSTACLES: Readonly<Record<string, string>> = {
   Market_NotShownAlive: "nobody has shown that the GPUs worked after the loan",
@@ -46,7 +47,7 @@ const OBSTACLES: Readonly<Record<string, string>> = {
 };
 
 function addCommand({ id }: LoanPlace, words: readonly string[], text: string): Pick<Notice, "text" | "page" | "task"> {
-  const command = ["invest", ...words, "--market", id];
+  const command = [...words, "--market", id];
   return { text: `${text} ${runText(command)}`, page: `markets/${id}`, task: { command, blanks: [] } };
 }
 
@@ -108,7 +109,7 @@ export function incomeNotices(place: LoanPlace, assets: bigint, hasDebt: boolean
   if (assets === 0n) return [];
   const use = hasDebt ? "It earns no interest, and has not lowered your debt yet" : "It is not sent by itself";
   const text = `Your collateral in ${printable(place.symbol)} has earned ${place.money(assets)}. ${use}.`;
-  return [describeClaim(place, String(assets), text, [hasDebt ? "repay-from-income" : "claim-income"])];
+  return [describeClaim(place, String(assets), text, ["invest", hasDebt ? "repay-from-income" : "claim-income"])];
 }
 
 /** A price can fall in one step, so every such loan gets a warning. It is critical within a tenth of its limit. */
@@ -125,6 +126,6 @@ export function describeOlderLoan(place: LoanPlace, loan: OlderLoan): Notice {
     severity: isNear ? "critical" : "warning",
     endText: `Your loan against ${printable(place.symbol)} has ended. Its page shows whether it was repaid or liquidated.`,
     isToldOnce: !isNear,
-    ...addCommand(place, ["repay", "--amount", "all"], text),
+    ...addCommand(place, ["invest", "repay", "--amount", "all"], text),
   };
 }

@@ -178,7 +178,10 @@ const WealthSchema = Type.Object(
     vaultAssets: Amount,
     lentAssets: orNull(Amount),
     heldAssets: Type.String({ ...Amount, description: "borrowed money that is not paid out yet" }),
-    claimableAssets: Type.String({ ...Amount, description: "from classes, from collateral and from the vault" }),
+    claimableAssets: Type.String({
+      ...Amount,
+      description: "from classes, from the vault, and from collateral, whose income repays its loan first",
+    }),
     debtAssets: Type.String({ ...Amount, description: "the sum of the loans' `countedDebtAssets`" }),
     netAssets: orNull(SignedAmount),
     cashAssets: orNull(Type.String({ ...Amount, description: "the balance of the account's wallet" })),

@@ -30,7 +30,7 @@ export async function findShortfalls(
 ): Promise<Shortfall[]> {
   const { db, head } = view;
   const closed = eventSql("facility", "FacilityClosed", "e");
-  const settled = eventSql("markets", ["TakeIncome", "TakeBack", "Recover"], "e");
+  const settled = eventSql("markets", ["Repay", "Recover"], "e");
   const isClose = `e.address = $1 and ${closed.is}`;
   const { rows } = await db.query<Place>(
     `select e.block, e.log_index "logIndex", b.time at, e.tx_hash "transactionHash"

@@ -82,7 +82,11 @@ describe("the yield and the loss on a holder's own money", () => {
   });
 
   it("count only the debts in the holdings' token", () => {
-    const loans = ["dollar", "yen"].map((asset, place) => ({ asset, borrowAssets: `10${place}`, borrowRateBps: 700 }));
+    const loans = ["dollar", "yen"].map((asset, place) => ({
+      asset,
+      countedDebtAssets: `10${place}`,
+      borrowRateBps: 700,
+    }));
     const facilityLoans = ["dollar", "yen"].map((asset, place) => ({ asset, owedAssets: `20${place}`, rateBps: 900 }));
     const debts = debtsIn({ loans, facilityLoans } as Portfolio, "dollar");
     expect(debts.map(({ owedAssets }) => owedAssets)).to.deep.equal(["100", "200"]);

@@ -21,6 +21,7 @@ import { sampleSources } from "../api/sample.ts";
 import {
   dayAt,
   deadlinesAt,
+  FACTS,
   DEAL,
   LEASE,
   LESSEE,
@@ -70,7 +71,7 @@ const ofUnsent = [
 const MARKET = {
   id: "0x01" as const,
   facility: DEAL.address,
-  isBorrowingPaused: false,
+  heldAssets: 0n,
   darkLots: [],
   insiderBps: 0,
   isTokenPaused: false,
@@ -117,7 +118,10 @@ const ofAgent = deadlinesAt(NOW_AT, {
     { facility: DEAL.address, lotIds: [], usualCount: 2, calls: [SCHEDULED_CALL, wrong("4"), wrong("5")] },
   ],
 });
+const waiting = { assets: 5n, sinceAt: NOW_AT };
+const loanWork = [{ id: ZeroHash, facility: DEAL.address, asset: SPONSOR, held: waiting, unswept: waiting }];
 const ALL = [
+  ...deadlinesAt(NOW_AT, { loanWork }).filter(({ target }) => target === ZeroHash),
   ...ofAgent,
   ...pausesAt(NOW_AT, "3000"),
   ...deadlinesAt(NOW_AT, { shortOracleBonds }),
@@ -285,9 +289,9 @@ describe("deadlines: the rules", () => {
     expect(on(40, "fixing/", { rates })).to.include({ severity: null, dueAt: String(dayAt(75)) });
   });
 
-  it("leave out a withdrawn rating, an option that was used, and a cover without an end", () => {
+  it("leave out a withdrawn rating and an option that was used", () => {
     const ratings = [{ args: { lessee: LESSEE, rating: { asOfAt: "0", maxAgeSec: "0" } } }];
-    expect([on(0, `rating/${LESSEE}`, { ratings }), on(0, "cover/1/1")]).to.deep.equal([undefined, undefined]);
+    expect(on(0, `rating/${LESSEE}`, { ratings })).to.equal(undefined);
     expect(on(0, "lease/1/end")!.command).to.include("renew");
     expect(on(0, "lease/1/end", { leases: [{ ...LEASE, isRenewed: true }], heldPrices: [] })!.command).to.equal(null);
   });
@@ -299,22 +303,36 @@ describe("deadlines: the rules", () => {
     expect(pausesAt(NOW_AT, "3000", [LEASE, { ...LEASE, leaseId: "2" }])).to.deep.equal([]);
   });
 
-  it("name only a dark lot and the token during a pause, and give no command", () => {
-    const trouble = { darkLots: [{ lotId: "1", isLasting: false }], blocklisted: ["facility"], insiderBps: 9_000 };
-    const causesOf = (isBorrowingPaused: boolean) =>
-      pausesAt(NOW_AT, "3000", [LEASE], { ...trouble, isBorrowingPaused }).map(
-        ({ deadlineId, command }) => `${deadlineId.split("/")[2]}${command === null ? "" : " with a command"}`,
-      );
-    expect(causesOf(false)).to.deep.equal(["dark", "token", "rent", "insiders"].map((one) => `${one} with a command`));
-    expect(causesOf(true)).to.deep.equal(["dark", "token"]);
+  it("ask for a pause at once while money is held and a lot is dark, disputed or frozen", () => {
+    const causesOf = (heldAssets: bigint, changed: Parameters<typeof deadlinesAt>[1] = {}) => {
+      const lendingMarkets = [
+        { ...MARKET, heldAssets, argument: "0x01", darkLots: [{ lotId: "2", isLasting: false }] },
+      ];
+      return deadlinesAt(NOW_AT, { lendingMarkets, unpaid: [], ...changed })
+        .filter(({ kind }) => kind === "PauseBorrowing")
+        .map(({ deadlineId, severity }) => `${severity} ${deadlineId.replace("market/0x01/", "")}`);
+    };
+    expect(causesOf(0n)).to.deep.equal(["warning dark/2"]);
+    expect(causesOf(1n)).to.deep.equal(["critical dark/2", "critical readings/1"]);
+    expect(causesOf(1n, { disputes: [] })).to.deep.equal(["critical dark/2"]);
+    const lots = [{ ...FACTS.lots![0]!, isFrozen: true }];
+    expect(causesOf(1n, { disputes: [], lots })).to.deep.equal(["critical dark/2", "critical readings/1"]);
   });
 
-  it("ask for no subscription and no new cover on an older deployment", () => {
+  it("make held money and unswept income overdue work of anyone", () => {
+    const stagesOf = (key: string, ...list: number[]) =>
+      list.map((day) => on(day, `${ZeroHash}/${key}`, { loanWork })!.severity ?? "none").join(" ");
+    expect(stagesOf("held", 3, 4, 6, 8)).to.equal("none warning critical critical");
+    expect(stagesOf("income", 0, 1, 8)).to.equal("none warning critical");
+    expect(on(8, `${ZeroHash}/held`, { loanWork })!.otherwise.en).to.include("until its money is taken back");
+  });
+
+  it("ask for no subscription on an older deployment", () => {
     const askedOn = (addresses: object) =>
       deadlinesAt(NOW_AT, { addresses })
-        .filter(({ command, what }) => command?.includes("subscribe") === true || what.en.includes("a new cover"))
+        .filter(({ command }) => command?.includes("subscribe") === true)
         .map(({ kind }) => kind);
-    expect(askedOn({})).to.have.members(["RaiseEnding", "CoverExpiring"]);
+    expect(askedOn({})).to.have.members(["RaiseEnding"]);
     expect(askedOn({ vault: OFFICE })).to.deep.equal([]);
   });
 

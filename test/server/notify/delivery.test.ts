@@ -189,8 +189,10 @@ describe("notify: delivery", () => {
     expect(settingsOf().warning).to.include("chmod 600");
   });
 
-  it("reads settings and a state file that name the vault's subjects", async () => {
-    const recipients = [webhook({ subjects: ["RedemptionReady", "NodeMissing"], except: ["vaultSuspended"] })];
+  it("reads settings and a state file that name subjects and roles of earlier versions", async () => {
+    const subjects = ["RedemptionReady", "LoanLiquidated", "CoverExpiring", "NodeMissing"];
+    const recipients = [webhook({ subjects, except: ["vaultSuspended", "LossHearing"] })];
+    expect(settingsOf({ roles: ["insurer", "rater"] }).watched!.roles).to.deep.equal(["rater"]);
     const [recipient] = settingsOf({ recipients }).recipients;
     expect([...recipient!.subjects]).to.deep.equal(["NodeMissing", "Unwatched"]);
     const open = [{ ...notice("redemption"), subject: "RedemptionReady", source: "vault", toldMs: 0 }];

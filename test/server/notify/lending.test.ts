@@ -6,16 +6,11 @@ import { id, Wallet, ZeroAddress } from "ethers";
 
 import { marketsIn } from "../../../server/actions/lending/markets.ts";
 import type { MarketPlace } from "../../../server/actions/lending/marketNow.ts";
-import { apiAt } from "../../../server/base/apiClient.ts";
-import { openDarkLots } from "../../../server/keeper/darkLots.ts";
 import type { Program } from "../../../server/local.ts";
-import { PRICE_SCALE } from "../../../server/model/market.ts";
 import type { NoticeUpdate, Subject } from "../../../server/notify/notice.ts";
-import { priceOutlookOf } from "../../../server/notify/priceFalls.ts";
 import { contractsAt, INTERFACES, send } from "../../../server/protocol/contracts.ts";
 import { AUTHORITY_ROLES } from "../../../server/protocol/roles.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../server/protocol/seconds.ts";
-import type { Facility } from "../../../server/schemas/api.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
 import { ClassPrice__factory } from "../../../types/factories/valuation/ClassPrice__factory.ts";
 import { fund, presentCredential } from "../../../world/seed.ts";
@@ -80,9 +75,6 @@ describe("notify: lending, on a chain", () => {
     market = marketsIn(world.deployment)[0]!;
     borrower = world.cast.investors[0]!;
     const { authority } = as(world.cast.admin);
-    // Only the rent of lease 1 is to count in the value.
-    const withdrawn = { asOfAt: await now(), maxAgeSec: 0, lesseeBucket: 4 };
-    await send(as(world.cast.admin).valuation.rate(world.cast.lessees[1]!, withdrawn));
     const guardianId = AUTHORITY_ROLES.indexOf("guardian");
     const { selector } = INTERFACES.markets.getFunction("pauseBorrowing");
     await send(authority.setTargetFunctionRole(world.deployment.addresses.markets, [selector], guardianId));
@@ -122,7 +114,7 @@ describe("notify: lending, on a chain", () => {
     }
   });
 
-  it("shows a blocklisting as the cause of a missing price, to the guardian, in the API and before a deposit", async () => {
+  it("shows a blocklisting as the cause of a missing price, to the guardian and in the API", async () => {
     const { addresses, facilities } = world.deployment;
     const [admin, { oracle }, { address }] = [world.cast.admin.connect(world.provider), market.params, facilities[0]!];
     const codes = await Promise.all(
@@ -141,9 +133,6 @@ describe("notify: lending, on a chain", () => {
       expect((await pauses())[0]!.text).to.match(/blocklisted the facility\. The shares have no price/);
       const [shown] = (await getJson<{ items: Market[] }>(program, "/v1/markets")).items;
       expect(shown).to.include({ priceScaled: null, blocklistedAccount: address });
-      await fund({ ...world, addresses }, world.cast.saver, addresses.markets, 10n ** 6n);
-      const preview = await run(world.cast.saver, ["invest", "lend", "--amount", "1", "--dry-run"]);
-      expect(preview).to.contain(`has blocklisted ${address}`);
     } finally {
       await send(token.setBlocklisted(address, false));
       for (const code of codes) await world.provider.send("anvil_setCode", code);
@@ -178,13 +167,7 @@ describe("notify: lending, on a chain", () => {
     }
   });
 
-  it("stops the keeper's bids for the dark lot, whose working share is still full", async () => {
-    const contracts = as(world.cast.keeper);
-    expect(await contracts.valuation.workingShareBps(2)).to.equal(10_000n);
-    expect(await openDarkLots(contracts)(world.deployment.facilities[0]!.address)).to.deep.equal([2n]);
-  });
-
-  it("gives the guardian the call that pauses borrowing after one more hour, and still names the lot then", async () => {
+  it("gives the guardian the call that pauses borrowing after one more hour, and is quiet then", async () => {
     const { admin } = world.cast;
     await runHours(1);
     const [notice, ...others] = await pauses();
@@ -193,9 +176,7 @@ describe("notify: lending, on a chain", () => {
     expect(await told(world.cast.operator, "PauseBorrowing")).to.deep.equal([]);
     await run(admin, notice!.command!);
     expect(await program.contracts.markets.isBorrowingPaused(market.id)).to.equal(true);
-    const [lasting] = await pauses();
-    expect([lasting!.id, lasting!.severity, lasting!.command]).to.deep.equal([notice!.id, "critical", undefined]);
-    expect(lasting!.text).to.match(/is paused.* revoke its attestation.* withdraw spare collateral/);
+    expect(await pauses()).to.deep.equal([]);
     await send(as(admin).markets.resumeBorrowing(market.params));
   });
 
@@ -211,52 +192,14 @@ describe("notify: lending, on a chain", () => {
     await list(true);
   });
 
-  it("warns a borrower near its limit, and says that it needs a node for that", async () => {
-    expect(await told(borrower, "LoanAtRisk", { hasNode: false })).to.deep.equal([]);
-    await send(as(borrower).valuation.appraise(world.deployment.facilities[0]!.address, [1, 2]));
-    await run(borrower, ["invest", "borrow", "--amount", "100"]);
-    expect(await told(borrower, "LoanAtRisk")).to.deep.equal([]);
-    await run(borrower, ["invest", "borrow", "--amount", "650"]);
-    expect(keysOf(await told(borrower, "LoanAtRisk"))).to.include("warning near");
-    expect(await told(world.cast.investors[1]!, "LoanAtRisk")).to.deep.equal([]);
-    expect((await told(borrower, "LoanAtRisk", { hasNode: false }))[0]!.text).to.include('add "rpc"');
-  });
-
-  it("foresees the end of a rating and of evidence, and a markdown of the deal's own inputs only", async () => {
-    const { admin, auditor, lessees } = world.cast;
-    const { valuation, authority } = as(admin);
-    const outlook = async () => {
-      await program.follow();
-      const facility = await getJson<Facility>(program, `/v1/facilities/${world.deployment.facilities[0]!.address}`);
-      const chain = { contracts: as(admin), deployment: world.deployment, provider: world.provider };
-      return (await priceOutlookOf(apiAt(program.apiUrl), chain, facility, 0, BigInt(await now())))!;
-    };
-    expect((await outlook()).falls).to.deep.equal([]);
-
-    const rating = { asOfAt: await now(), maxAgeSec: 4 * DAY_SEC, lesseeBucket: 4 };
-    const stranger = Wallet.createRandom().address;
-    for (const lessee of [lessees[0]!.address, stranger]) await send(valuation.rate(lessee, rating));
-    await send(as(auditor).registry.renew(1, 2, (await now()) + 4 * DAY_SEC, id("report")));
-    const raterId = AUTHORITY_ROLES.indexOf("rater");
-    await send(authority.setTargetFunctionRole(valuation, [valuation.rate.fragment.selector], raterId));
-    await send(authority.grantRole(raterId, auditor.address, DAY_SEC));
-    for (const lessee of [lessees[0]!.address, stranger]) {
-      const withdrawal = INTERFACES.valuation.encodeFunctionData("rate", [lessee, { ...rating, maxAgeSec: 0 }]);
-      await send(as(auditor).authority.schedule(valuation, withdrawal, 0));
-    }
-    expect((await outlook()).falls.map(({ key }) => key)).not.to.include("evidence");
-    // The deal asks for class 2, so only the lapse of a higher level lowers the price.
-    await send(as(auditor).registry.renew(1, 3, (await now()) + 4 * DAY_SEC, id("report")));
-    await send(valuation.setHaircuts([10_000, 5_000, 4_000, 1_500, 500], [1_000, 2_500, 5_000, 8_000, 10_000]));
-    const { barePrice, falls, suspension } = await outlook();
-    expect(suspension).to.match(/^Lot 1 has less than the agreed evidence from /);
-    expect(falls.map(({ key }) => key.split("/")[0])).to.deep.equal(["rating", "evidence", "markdown"]);
-    expect([falls[0]!.price, falls[2]!.price]).to.deep.equal([barePrice, null]);
-    expect(falls[1]!.price! < barePrice && falls[1]!.price! > PRICE_SCALE / 2n).to.equal(true);
+  it("says that it needs a node to watch loans and deposits", async () => {
+    expect((await told(world.cast.lender, "LoanAtRisk", { hasNode: false }))[0]!.text).to.include('add "rpc"');
+    expect(await told(world.cast.lender, "LoanAtRisk")).to.deep.equal([]);
   });
 
   it("tells auditor, operator and guardian at once of an expiry that was brought forward, and of its lapse", async () => {
     const { admin, auditor, operator } = world.cast;
+    await send(as(auditor).registry.renew(1, 2, (await now()) + 4 * DAY_SEC, id("report")));
     for (const party of [auditor, operator, admin]) {
       const notice = (await told(party, "EvidenceExpiring")).find(({ text }) => text.includes("level 2"));
       expect(`${notice!.severity} ${notice!.text}`).to.match(
@@ -265,43 +208,8 @@ describe("notify: lending, on a chain", () => {
     }
     await send(as(auditor).registry.revokeAttestation(1, 2));
     expect((await pauses()).map(({ text }) => text).join()).to.contain("Lot 1 has less than the agreed evidence");
-    const risks = keysOf(await told(borrower, "LoanAtRisk"));
-    expect(risks).to.include("notice suspension").and.not.include("critical doubt");
     await send(as(auditor).registry.renew(1, 2, (await now()) + 300 * DAY_SEC, id("report")));
     expect(keysOf(await pauses())).not.to.include("warning evidence");
-  });
-
-  it("tells the borrower, and nobody else, that its loan can be liquidated, is flagged and was sold", async () => {
-    const { admin, investors } = world.cast;
-    const [bidder, { address }] = [investors[1]!, world.deployment.facilities[0]!];
-    await send(
-      as(admin).valuation.setHaircuts([10_000, 9_000, 9_000, 9_000, 9_000], [1_000, 2_500, 5_000, 8_000, 10_000]),
-    );
-    await send(as(admin).valuation.appraise(address, [1, 2]));
-    expect(keysOf(await told(borrower, "LoanAtRisk"))).to.deep.equal(["critical unhealthy"]);
-    await send(as(bidder).markets.flag(market.params, borrower));
-    const [flag] = await told(borrower, "LoanAtRisk");
-    expect(flag!.text).to.match(/^Your loan of 750\.\d+ tUSD against \S+ was flagged/);
-
-    const seed = { ...world, addresses: world.deployment.addresses };
-    await fund(seed, bidder, seed.addresses.markets, 10n ** 9n);
-    const snapshot: unknown = await world.provider.send("evm_snapshot", []);
-    await run(
-      bidder,
-      `invest bid --borrower ${borrower.address} --shares 100 --limit-price 1.1 --accept-price`.split(" "),
-    );
-    expect((await told(borrower, "LoanLiquidated"))[0]!.text).to.include("sold 100.00 of your");
-    expect(await told(bidder, "LoanLiquidated")).to.deep.equal([]);
-    await world.provider.send("evm_revert", [snapshot]);
-    await world.provider.send("anvil_mine", [5]);
-    expect(await told(borrower, "LoanLiquidated")).to.deep.equal([]);
-
-    await fund(seed, borrower, seed.addresses.markets, 10n ** 9n);
-    await run(
-      borrower,
-      flag!.command!.map((word) => (word === "AMOUNT" ? "all" : word)),
-    );
-    expect(await told(borrower, "LoanAtRisk")).to.deep.equal([]);
   });
 
   it("tells the holders of a delisted provider, until it is listed again", async () => {

@@ -8,6 +8,7 @@ import { toBeHex } from "ethers";
 import { insertBlocks } from "../../../server/chain/events.ts";
 import { MAX_LEDGER_EVENT_COUNT } from "../../../server/readmodel/account/ledgerEvents.ts";
 import { loanEntriesOf } from "../../../server/readmodel/account/loanEntries.ts";
+import { readLoanLedgers } from "../../../server/readmodel/account/loanLedgers.ts";
 import { shareEvents } from "../../../server/readmodel/account/shareEvents.ts";
 import { vaultLedgerOf } from "../../../server/readmodel/account/vaultEntries.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
@@ -54,7 +55,8 @@ describe("an account's ledgers beside a stranger's events", function () {
     } as never);
   const readVault = (account: string) =>
     vaultLedgerOf(view(), TOKENS, { account, method: "fifo" } as never, { address: VAULT, asset: COIN, code: "USD" });
-  const readLoans = (account: string) => loanEntriesOf(view(), TOKENS, account, COIN);
+  const readLoans = async (account: string) =>
+    loanEntriesOf(await readLoanLedgers(view(), { account, addresses: { asset: COIN, vault: VAULT } }), TOKENS, HEAD);
 
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), "rackbond-ledgers-"));

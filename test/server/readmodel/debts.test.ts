@@ -20,6 +20,7 @@ import { TestStable__factory } from "../../../types/factories/mocks/TestStable__
 import { decimalText } from "../../../server/wording/shownAmounts.ts";
 import { needs } from "../../needs.ts";
 import { runHere } from "../../worlds/commands.ts";
+import { payHeldLoan } from "../../worlds/heldLoans.ts";
 import {
   FIRST_PAYMENT_AT,
   HOUR_SEC,
@@ -95,6 +96,7 @@ describe("an account with a loan and a deposit", function () {
     await fund({ provider, addresses }, borrower, addresses.markets, 1000n * USD);
     await send(as(borrower).markets.supply(market().params, 250n * USD, 0n, borrower, "0x"));
     await send(as(borrower).markets.borrow(market().params, 300n * USD, 0n, borrower, borrower));
+    await payHeldLoan(as(borrower), market().params, borrower.address);
 
     const givenAssets = (await contracts.facility(facility).outstandingAssets(0)) / 4n;
     await fund({ provider, addresses }, cast.keeper, facility, givenAssets);
@@ -139,21 +141,13 @@ describe("an account with a loan and a deposit", function () {
     expect(await ownSharesOf(context, collateralToken)).to.equal(walletShares + 1000n * USD);
   });
 
-  it("is warned before it takes the pledged shares' payments out, unlike an account without debt", async () => {
-    const warning = "leads towards liquidation";
-    expect((await run("invest claim-income --dry-run")).all).to.include(warning);
-    expect((await run("invest claim-income --dry-run", pledger)).all).to.not.include(warning);
-    const { warnings } = await claimAllPlan(context, await portfolioOf(borrower));
-    expect(warnings!.map(({ en }) => en).join()).to.include(warning);
-  });
-
-  it("repays with those payments, and then claims the rest without a warning", async () => {
+  it("repays with those payments, and then claims the rest", async () => {
     const portfolio = await portfolioOf(borrower);
     const { borrowAssets, incomeAssets } = portfolio.loans[0]!;
     for (const { to, data } of callsOf(await repayAllPlan(context, portfolio.loans)))
       await send(borrower.connect(world.provider).sendTransaction({ to, data }));
     expect(Number(BigInt(borrowAssets) - (await ownLoan()).owed)).to.be.closeTo(Number(incomeAssets), 100);
-    expect((await claimAllPlan(context, portfolio)).warnings).to.deep.equal([]);
+    expect(callsOf(await claimAllPlan(context, portfolio))).to.have.length(1);
     expect(await repayAllPlan(context, portfolio.loans).catch(String)).to.include("Invest_NoIncome");
   });
 

@@ -409,7 +409,7 @@ describe("read model of money", () => {
       return { ...plan, gotAssets: String((await coin().balanceOf(wallet)) - hadAssets) };
     }
 
-    // Weeks later the price is stale, so the income of collateral is paid only to those without a debt.
+    // The income of collateral is paid only to those without a debt.
     before(async () => {
       const { provider, deployment } = world;
       const market = deployment.facilities[0]!.markets[0]!;
@@ -437,7 +437,7 @@ describe("read model of money", () => {
       const { warnings, gotAssets } = await claimAll(buyer, portfolio);
       expect(gotAssets).to.equal(portfolio.positions[0]!.claimableAssets);
       expect(warnings![0]!.en).to.include("RB1A in collateral");
-      expect(await claimAll(buyer, portfolio).catch(String)).to.match(/Price|Stale/);
+      expect(await claimAll(buyer, portfolio).catch(String)).to.match(/InDebt/);
     });
   });
 });

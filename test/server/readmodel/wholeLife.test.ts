@@ -26,7 +26,7 @@ import { silentParts } from "./silent.ts";
 
 const word = (n: number): Hex => `0x${n.toString(16).padStart(64, "0")}`;
 const account = (n: number) => getAddress(`0x${n.toString(16).padStart(40, "0")}`);
-const names = ["asset", "other", "markets", "leverage", "exchange", "vault"] as const;
+const names = ["asset", "other", "markets", "exchange"] as const;
 const at = Object.fromEntries(names.map((name, place) => [name, account(place + 1)])) as Record<
   (typeof names)[number],
   string
@@ -39,7 +39,7 @@ const BLOCK_SEC = 12n * 86_400n;
 type Told = [contract: string, address: string, name: string, args: Record<string, Json | bigint>];
 
 /** An investor in a class of its own. Each method adds one transaction, and moves the wallet as the contracts would. */
-function openLife(number: number) {
+function openLife(number: number, isOlder = true) {
   const [holder, token, facility] = [1000, 2000, 3000].map((base) => account(base + number)) as [
     string,
     string,
@@ -49,7 +49,14 @@ function openLife(number: number) {
   const settings = { asset: at.asset, classes: [{ name: "A", symbol: "A", terms: {} }] };
   const transactions: Told[][] = [
     [["facilities", account(99), "FacilityCreated", { facility, classTokens: [token], settings }]],
-    [["markets", at.markets, "CreateMarket", { id, params: { loanToken: at.asset, collateralToken: token } }]],
+    [
+      [
+        "markets",
+        at.markets,
+        "CreateMarket",
+        { id, params: { loanToken: at.asset, collateralToken: token, lltv: "0" } },
+      ],
+    ],
   ];
   const moved = (from: string, to: string, value: bigint): Told => [
     "classToken",
@@ -63,7 +70,7 @@ function openLife(number: number) {
     name,
     { id, caller: holder, onBehalf: holder, receiver: holder, ...args },
   ];
-  const own = { held: 0n, posted: 0n, debt: 0n, wallet: 0n, leftAssets: SUPPLY };
+  const own = { held: 0n, posted: 0n, debt: 0n, waiting: 0n, wallet: 0n, leftAssets: SUPPLY };
   /** Unclaimed income, in rays of a unit. */
   const pots = { held: 0n, posted: 0n };
   const total = { interest: 0n, principal: 0n };
@@ -101,7 +108,24 @@ function openLife(number: number) {
     },
     borrow(assets: bigint) {
       transactions.push([market("Borrow", { assets, shares: assets })]);
-      [own.debt, own.wallet] = [own.debt + assets, own.wallet + assets];
+      own.debt += assets;
+      own[isOlder ? "wallet" : "waiting"] += assets;
+    },
+    /** Pays the held money out, or repays the debt with it. */
+    settle(isLate: boolean) {
+      const [isTakenBack, owed] = [isLate && own.debt > 0n, (own.debt * 11n) / 10n];
+      const assets = isTakenBack && owed < own.waiting ? owed : own.waiting;
+      const shares = assets === owed ? own.debt : (assets * 10n) / 11n;
+      const settled: Told = [
+        "markets",
+        at.markets,
+        isTakenBack ? "TakeBack" : "PayOut",
+        { id, borrower: holder, assets },
+      ];
+      transactions.push(isTakenBack ? [market("Repay", { assets, shares }), settled] : [settled]);
+      own.waiting -= assets;
+      if (isTakenBack) own.debt -= shares;
+      else own.wallet += assets;
     },
     /** Each share of the debt has grown by a tenth. */
     repay(isFromIncome: boolean) {
@@ -145,8 +169,8 @@ function openLife(number: number) {
 
 type Life = ReturnType<typeof openLife>;
 
-function randomLife(seed: number): Life {
-  const [random, life] = [new Random(seed), openLife(seed)];
+function randomLife(seed: number, isOlder: boolean): Life {
+  const [random, life] = [new Random(seed), openLife(seed, isOlder)];
   const { own } = life;
   const priceOf = (shares: bigint) => (((shares * own.leftAssets) / SUPPLY + 1000n) * random.big(70, 130)) / 100n;
   const trade = (change: bigint) => {
@@ -160,7 +184,10 @@ function randomLife(seed: number): Life {
     () => own.posted > 0n && own.debt === 0n && life.pledge(-1n - random.part(own.posted - 1n)),
     () => own.posted > 1n && life.borrow(own.posted / 2n),
     () => own.debt > 0n && life.repay(random.chance(0.7)),
-    () => own.debt > 0n && life.liquidate(random.part(own.debt)),
+    () =>
+      isOlder
+        ? own.debt > 0n && life.liquidate(random.part(own.debt))
+        : own.waiting > 0n && life.settle(random.chance(0.5)),
     () => life.pay(random.amount(9, 11), random.part(own.leftAssets / 3n)),
     () => life.pay(random.amount(9, 11), random.chance(0.1) ? own.leftAssets : 0n),
     () => life.claim(random.pick(["held", "posted"])),
@@ -171,6 +198,7 @@ function randomLife(seed: number): Life {
   life.close();
   if (random.chance(0.3)) life.pay(random.amount(9, 11), 0n); // money that comes after the close
   if (own.debt > 0n) life.repay(false);
+  if (own.waiting > 0n) life.settle(false);
   for (const pot of ["held", "posted"] as const) life.claim(pot);
   return life;
 }
@@ -179,6 +207,7 @@ describe("an investor's statements over a holding's whole life", () => {
   let folder: string;
   let store: Store;
   let model: Sources;
+  let olderModel: Sources;
   let block = 0n;
 
   /** Adds a life's transactions to the chain, and returns the years in which they are. */
@@ -195,8 +224,8 @@ describe("an investor's statements over a holding's whole life", () => {
     await insertEvents(store.db, events);
     return [...new Set(blocks.map(({ time }) => new Date(Number(time) * 1000).getUTCFullYear()))];
   }
-  const booksOf = (holder: string, years: readonly number[], method: "fifo" | "average" = "fifo") =>
-    Promise.all(years.map((year) => model.taxBooks(holder, year, method)));
+  const booksOf = (holder: string, years: readonly number[], method: "fifo" | "average" = "fifo", isOlder = true) =>
+    Promise.all(years.map((year) => (isOlder ? olderModel : model).taxBooks(holder, year, method)));
   const rowsOf = (years: readonly TaxBooks[], form: "table" | "koinly" | "cointracking") =>
     years.flatMap((books) => parse<Record<string, string>>(taxFileOf(books, form).body, { bom: true, columns: true }));
   const totalOf = (rows: readonly Record<string, string>[], title: string) =>
@@ -205,7 +234,9 @@ describe("an investor's statements over a holding's whole life", () => {
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), "rackbond-life-"));
     store = await openStoreIn(join(folder, "data"));
-    model = readModel({ ...silentParts, store, deployment: { chainId: 1, addresses: at as object } as Deployment });
+    const open = (addresses: object) =>
+      readModel({ ...silentParts, store, deployment: { chainId: 1, addresses } as Deployment });
+    [model, olderModel] = [open(at), open({ ...at, vault: account(20), leverage: account(21) })];
   });
   after(async () => {
     await store.close();
@@ -215,9 +246,10 @@ describe("an investor's statements over a holding's whole life", () => {
   it("have income and gains that equal the cash out less the cash in, in the totals and in every file", async function () {
     this.timeout(120_000);
     const kinds = new Set<string>();
-    for (let seed = 0; seed < SEED_COUNT; seed++) {
-      const life = randomLife(seed);
-      const years = await booksOf(life.holder, await tell(life), seed % 2 === 0 ? "fifo" : "average");
+    for (let seed = 0; seed < 2 * SEED_COUNT; seed++) {
+      const isOlder = seed < SEED_COUNT;
+      const life = randomLife(seed, isOlder);
+      const years = await booksOf(life.holder, await tell(life), seed % 2 === 0 ? "fifo" : "average", isOlder);
       const [table, wallet] = [rowsOf(years, "table"), Number(life.own.wallet)];
       // Up to a unit each of interest and principal stays unclaimed as a fraction, in the class and in the market.
       const expectWallet = (assets: number | bigint, what: string) =>
@@ -249,7 +281,7 @@ describe("an investor's statements over a holding's whole life", () => {
         kinds.add(`${kind} ${Math.sign(Number(gainAssets))}`);
     }
     const wanted = ["Principal -1", "Principal 1", "Sold -1", "Sold 1", "Loss -1", "Seized -1", "Liquidated 1"];
-    expect([...kinds]).to.include.members(wanted);
+    expect([...kinds]).to.include.members([...wanted, "Held 0", "PaidOut 0", "TakenBack 0"]);
   });
 
   it("lose the cost of shares that were bought after their principal was repaid, at the close", async () => {
@@ -277,6 +309,46 @@ describe("an investor's statements over a holding's whole life", () => {
       );
     expect(await figuresOf(life.holder)).to.deep.equal(["100 0", "0 -10"]);
     expect(await figuresOf(successor)).to.deep.equal(["0 0", "-115 -5"]);
+  });
+
+  it("pass held money and the cost of a debt to a recovered wallet, which pays the interest", async () => {
+    const [life, successor] = [openLife(103, false), account(4001)];
+    life.borrow(100n);
+    life.settle(false);
+    life.borrow(50n);
+    life.transactions.push(
+      [
+        life.market("Repay", { assets: 165n, shares: 150n }),
+        life.market("Borrow", { onBehalf: successor, assets: 165n, shares: 150n }),
+        life.market("Recover", { lost: life.holder, successor }),
+      ],
+      [life.market("PayOut", { onBehalf: "", borrower: successor, assets: 50n })],
+      [life.market("Repay", { onBehalf: successor, assets: 170n, shares: 150n })],
+    );
+    const years = await tell(life);
+    const readRows = async (holder: string) =>
+      (await booksOf(holder, years, "fifo", false)).flatMap(({ entries }) =>
+        entries.map((one) => `${one.kind} ${one.assets} ${one.accruedAssets} ${one.incomeAssets}`),
+      );
+    expect((await readRows(life.holder)).slice(2)).to.deep.equal(["Held 0 50 0", "PassedOn 0 -50 0"]);
+    expect(await readRows(successor)).to.deep.equal(["Inherited 0 50 0", "PaidOut 50 0 0", "Repaid -170 0 -20"]);
+  });
+
+  it("import an unpaid loan as the depositor's loss and as the borrower's income", async () => {
+    const [life, saver] = [openLife(104, false), account(4002)];
+    const own = { caller: saver, onBehalf: saver };
+    life.transactions.push([life.market("Supply", { ...own, assets: 100_000_000n, shares: 10n ** 14n })]);
+    life.transactions.push([life.market("Borrow", { assets: 30_000_000n, shares: 3n * 10n ** 13n })]);
+    life.transactions.push([life.market("PayOut", { borrower: life.holder, assets: 30_000_000n })]);
+    life.transactions.push([life.market("Collect", { ...own, assets: 70_000_000n })]);
+    life.close();
+    const years = await tell(life);
+    const readRows = async (holder: string) =>
+      rowsOf(await booksOf(holder, years, "fifo", false), "koinly").map((row) =>
+        [row["Sent Amount"], row["Received Amount"], row["Label"]].join(),
+      );
+    expect(await readRows(saver)).to.deep.equal(["100,,", ",70,", ",30,", "30,,lost"]);
+    expect(await readRows(life.holder)).to.deep.equal([",30,loan", "30,,loan repayment", ",30,income"]);
   });
 
   it("print the income of pledged shares, and the loss of a premium", async function () {
