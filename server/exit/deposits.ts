@@ -15,7 +15,7 @@ export async function withdraw(exit: Exit, place: MarketPlace): Promise<void> {
   } else {
     // The search for borrowers can take long, and others could take the idle cash meanwhile.
     const isAll = await takeCash(exit, place);
-    if (!isAll && (await sweepMarket(exit, place))) await takeCash(exit, place);
+    if (!isAll && (await sweepMarket(exit, place)).isLowered) await takeCash(exit, place);
   }
   const { claimAssets, cashAssets } = await readDeposit(exit, place);
   const lent = exit.amount(claimAssets - cashAssets, place.params.loanToken);
@@ -30,8 +30,11 @@ export async function withdraw(exit: Exit, place: MarketPlace): Promise<void> {
 /** Does what is due for a deposit that stays: the sweeps, and in a wind-up the collection. */
 export async function keepDeposit(exit: Exit, place: MarketPlace): Promise<void> {
   if ((await exit.contracts.markets.position(place.id, exit.account)).supplyShares === 0n) return;
-  await sweepMarket(exit, place);
-  if ((await readDeposit(exit, place)).isWindingUp) await takeCash(exit, place);
+  const { isLasting } = await sweepMarket(exit, place);
+  const { totals, position, state } = await marketNow(exit, place, exit.account);
+  // The first collection makes a wind-up permanent. One without debt is so already.
+  const isPermanent = position.collectedAssets > 0n || totals.totalBorrowShares === 0n;
+  if (state.isWindingUp && (isLasting || isPermanent)) await takeCash(exit, place);
 }
 
 async function readDeposit(exit: Exit, place: MarketPlace) {

@@ -1,5 +1,5 @@
 import type { WatchedMarket } from "../actions/due/call.ts";
-import { settleLoans, sweepLoans } from "../actions/due/loans.ts";
+import { isWindUpDue, settleLoans, sweepLoans } from "../actions/due/loans.ts";
 import { findBorrowers } from "../actions/lending/borrowers.ts";
 import type { MarketPlace } from "../actions/lending/marketNow.ts";
 import { lotsOf } from "../actions/pledged.ts";
@@ -26,13 +26,13 @@ export async function settleOwnLoan(exit: Exit, place: MarketPlace): Promise<voi
 
 /**
  * Repays every loan with its shares' income, and with held money whose seven days are over. Returns whether that has
- * lowered the market's debt.
+ * lowered the market's debt, and whether a wind-up has debt left that no money on its way will end.
  */
-export async function sweepMarket(exit: Exit, place: MarketPlace): Promise<boolean> {
+export async function sweepMarket(exit: Exit, place: MarketPlace) {
   const { markets, released } = exit.contracts;
   const readDebt = async () => (await markets.market(place.id)).totalBorrowShares;
   const debtShares = await readDebt();
-  if (released !== undefined || debtShares === 0n) return false;
+  if (released !== undefined || debtShares === 0n) return { isLowered: false, isLasting: false };
   const borrowers = await findBorrowers(exit, place.id).catch((error: unknown) => {
     const reason = missingHistoryIn(error);
     if (reason === undefined) throw error;
@@ -44,7 +44,7 @@ export async function sweepMarket(exit: Exit, place: MarketPlace): Promise<boole
   const held = await readInPages(borrowers, (borrower) => markets.heldLoan(place.id, borrower));
   const expired = borrowers.filter((_, index) => caller.nowAt > held[index]!.borrowedAt + HOLD_SEC);
   noteWaits(exit, await settleLoans(caller, market, expired));
-  return (await readDebt()) < debtShares;
+  return { isLowered: (await readDebt()) < debtShares, isLasting: await isWindUpDue(caller, market, borrowers) };
 }
 
 export function nameMarket({ id }: MarketPlace): string {

@@ -22,6 +22,7 @@ import { at, DAY, USD } from "../contracts/facilityWorld.ts";
 import { idle, later, Pen } from "../contracts/reports.ts";
 import { installedNodes } from "../packages/firstReading.ts";
 import { runHere } from "../worlds/commands.ts";
+import { payHeldLoan } from "../worlds/heldLoans.ts";
 import { startLeased } from "../worlds/leased.ts";
 import type { Release } from "../worlds/older.ts";
 import { installedPackage } from "../worlds/packages.ts";
@@ -70,7 +71,15 @@ export async function desertedChain(closing: Closing, release?: Release) {
   const oracles = cast.oracles.toSorted((a, b) => (BigInt(a.address) < BigInt(b.address) ? -1 : 1));
   const pen = new Pen(contracts.telemetry, oracles, undefined as never); // it does not move this chain's clock
   pen.epoch = startEpoch;
-  await send(pen.send(await pen.report([1n, 2n].map((lotId) => later(idle(lotId, 1n))))));
+  /** Files the next hour, in which all GPUs were available. */
+  const fileHour = async () => {
+    const report = await pen.report([1n, 2n].map((lotId) => later(idle(lotId, 1n), pen.epoch - startEpoch + 1n)));
+    const { timestamp } = await (await send(pen.send(report))).getBlock();
+    pen.prior = { reportHash: Pen.hash(report), submittedAt: BigInt(timestamp), meters: report.meters };
+    pen.epoch++;
+  };
+  await fileHour();
+  const lastFiled = { epoch: pen.epoch, prior: pen.prior };
   await fixDay(contracts.computeIndex, cast.publishers, fleet, GONE_AT - DAY);
 
   const place = deployment.facilities[0]!;
@@ -84,6 +93,7 @@ export async function desertedChain(closing: Closing, release?: Release) {
   );
   await send(as(borrower).markets.supplyCollateral(params, 1000n * USD, borrower, "0x"));
   await send(as(borrower).markets.borrow(params, 100n * USD, 0, borrower, borrower));
+  if (release === undefined) await payHeldLoan(contracts, params, borrower.address);
   await reach(PAYMENT_AT);
   let snapshot: unknown = await provider.send("evm_snapshot", []);
 
@@ -95,6 +105,12 @@ export async function desertedChain(closing: Closing, release?: Release) {
     contracts,
     place,
     marketId,
+    params,
+    /** The oracles come back, and report every hour up to this time. */
+    async reportUntil(timeAt: number) {
+      while (pen.epoch < BigInt(Math.floor(timeAt / 3600))) await fileHour();
+    },
+    fleet,
     borrower,
     holder,
     as,
@@ -117,6 +133,7 @@ export async function desertedChain(closing: Closing, release?: Release) {
       return await createLoan(contracts, facilitySettings(addresses, cast, offering), borrower);
     },
     async reset() {
+      Object.assign(pen, lastFiled);
       await provider.send("evm_revert", [snapshot]);
       snapshot = await provider.send("evm_snapshot", []);
     },

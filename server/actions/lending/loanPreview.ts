@@ -1,6 +1,5 @@
-import { projectLoan } from "../../model/loanCourse.ts";
+import { findInterest, projectLoan } from "../../model/loanCourse.ts";
 import {
-  accrued,
   HOLD_SEC,
   loanToValueBpsOf,
   measureLoan,
@@ -20,7 +19,7 @@ import { folded, leading } from "../ranks.ts";
 import type { Holding } from "../stablecoin/wallet.ts";
 import { describeRepayment, readOutlook } from "./lendersLoss.ts";
 import { previewRate, warnOfEarlyExit } from "./marketFigures.ts";
-import { rateAfterWad, type MarketNow, type MarketPlace } from "./marketNow.ts";
+import type { MarketNow, MarketPlace } from "./marketNow.ts";
 
 // What a borrower reads before it agrees.
 
@@ -40,19 +39,19 @@ const WORDS = {
   loanToValue: { en: "Loan to value", ja: "LTV（借入比率）" },
   noDebt: { en: "no debt", ja: "債務なし" },
   noPrice: { en: "no price", ja: "価格なし" },
-  paidOut: { en: "Paid out, at the earliest", ja: "支払い（最短）" },
-  waitInterest: { en: "Interest until then", ja: "支払いまでの利息" },
+  paidOut: { en: "Paid out, at the earliest", ja: "払出（最短）" },
+  waitInterest: { en: "Interest until then", ja: "払出までの利息" },
   repaid: { en: "The shares' income repays it by", ja: "分配金による完済の見込み" },
   held: (untilAt: bigint) =>
     sentence(
       "The money is held until final meters show that the GPUs worked after this loan, and bears interest from now. If it is not paid out by {0}, it repays the debt instead, and you owe only the interest.",
-      "借入金は、この借入の後にGPUが稼働したことを確定済みの計測値で確認できるまで留保され、利息は本日から発生します。{0}までに支払われない場合は債務の返済に充てられ、利息だけが残ります。",
+      "借入金は、この借入の後にGPUが稼働したことを確定済みの計測値で確認できるまで留保され、利息は本日から発生します。{0}までに払い出されない場合は債務の返済に充てられ、利息だけが残ります。",
       time(untilAt),
     ),
   waitsAnew: (held: Figure) =>
     sentence(
       "This loan restarts the wait for the {0} that are held already. To get those first, borrow after they are paid out.",
-      "この借入により、留保中の{0}もあらためて支払いを待つことになります。先に受け取るには、その支払いの後に借り入れてください。",
+      "この借入により、留保中の{0}もあらためて払出を待つことになります。先に受け取るには、その払出の後に借り入れてください。",
       held,
     ),
   shares: {
@@ -132,17 +131,14 @@ export async function previewLoan(
   cash: Holding,
 ) {
   const { nowAt, price } = before.state;
-  const [payOutAt, rate, rateWad, incomeAssets, { forecast }, exits] = await Promise.all([
+  const [payOutAt, rate, incomeAssets, { forecast }, exits] = await Promise.all([
     findPayOutAt(context, market, position.heldAssets, nowAt),
     previewRate(context, market, before, totals, "borrowedBps"),
-    rateAfterWad(context, market, before, totals),
     context.contracts.markets.claimableIncome(market.params, context.account),
     readOutlook(context.api, market.id),
     warnOfEarlyExit(context, market, cash),
   ]);
-  const held = { ...totals, totalBorrowAssets: position.heldAssets };
-  const waitInterestAssets =
-    accrued(held, rateWad, payOutAt - nowAt, 0n, false).totalBorrowAssets - position.heldAssets;
+  const waitInterestAssets = findInterest(position.heldAssets, rate.bps, payOutAt - nowAt);
   const course = projectLoan(
     { ...position, owedAssets: owedAssets(totals, position.borrowShares), incomeAssets },
     { nowAt, borrowRateBps: rate.bps, isWindingUp: false, sharePrice: price },

@@ -7,6 +7,7 @@ import { change, type Text } from "../figures.ts";
 import { demandOpenLending } from "../modules.ts";
 import { demandAllowed } from "../newBusiness.ts";
 import { ticking } from "../risks.ts";
+import { checkTokens } from "../stablecoin/tokenRefusals.ts";
 import { approvalSteps, holdingOf, sharesEffect, walletEffect, type Holding } from "../stablecoin/wallet.ts";
 import { planPrice } from "./lendingPrice.ts";
 import { demandCash, isWholeRepayment, makeMove, planSweep, type Made, type Move, type Standing } from "./loanMove.ts";
@@ -151,12 +152,16 @@ async function planPayOut(context: ActionContext, { params }: MarketPlace, after
   return { ...settleLoan(totals, position, state), step: { ...call, ...PAY_OUT } };
 }
 
-/** Refuses a loan before its shares are pledged or appraised. The contract checks the price and the limit last. */
-async function demandBorrower({ contracts, account }: ActionContext, { params }: MarketPlace, assets: bigint) {
-  const answer = await answerOrRefusal(
-    contracts.markets.borrow.staticCall(params, assets, 0n, account, account, { from: account }),
-  );
+/**
+ * Refuses a loan before its shares are pledged or appraised; the contract checks the price and the limit last. It also
+ * refuses one that the token would not pay out, which would only cost interest.
+ */
+async function demandBorrower(context: ActionContext, { params }: MarketPlace, assets: bigint): Promise<void> {
+  const { account } = context;
+  const { borrow, settleLoan: payOut } = context.contracts.markets;
+  const answer = await answerOrRefusal(borrow.staticCall(params, assets, 0n, account, account, { from: account }));
   if (answer instanceof Refusal && !["Market_Unhealthy", "Valuation_Stale"].includes(answer.code)) throw answer;
+  await checkTokens(context, account, [await payOut.populateTransaction(params, account)]);
 }
 
 function warnOfOlder(takesSharesBack: boolean): Text[] {

@@ -20,7 +20,7 @@ type Sentences = Pick<StepNotes, "about" | "leaves"> & { readonly label: Text; r
 
 const HELD = {
   en: "The money is held until the GPUs are shown to work, and is then paid out to your wallet.",
-  ja: "借入金はGPUの稼働が確認されるまで留保され、その後ウォレットに支払われます。",
+  ja: "借入金はGPUの稼働が確認されるまで留保され、その後ウォレットに払い出されます。",
 };
 
 export const TAKE_BACK = { en: "Take your shares back", ja: "担保の引出" };

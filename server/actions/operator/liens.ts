@@ -3,7 +3,6 @@ import { ZeroAddress } from "ethers";
 import { demand } from "../../protocol/refusal.ts";
 import { demandNewBusiness } from "../../protocol/released.ts";
 import { defineAction, stepOf, type ActionContext, type Plan } from "../action.ts";
-import { coverWarnings } from "./lapsingCovers.ts";
 import { lienOf } from "./lenders.ts";
 import { lotField } from "./lots.ts";
 
@@ -37,7 +36,7 @@ export async function planLienOffer(context: ActionContext, lotId: bigint, holde
   return {
     steps: lien === holder ? [] : [await stepOf(WORDS.offer, call())],
     effects: [{ label: WORDS.offeredTo, before: lien ?? WORDS.nobody, after: holder }],
-    warnings: [WORDS.powerWarning, ...(await coverWarnings(context, [lotId], holder))],
+    warnings: [WORDS.powerWarning],
     preview: { lotId, holder, pledged: lien === holder },
     outcome: () => ({ pledged: true }),
   };

@@ -7,7 +7,6 @@ import type { ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
 import { lotsOf } from "../pledged.ts";
 import { formatterOf, namedUnitOf } from "./amounts.ts";
-import { coverWarnings } from "./lapsingCovers.ts";
 import { budgetAssetsOf } from "./salePrice.ts";
 
 // What an operator gives up to a purchase, or to somebody else's loan.
@@ -42,14 +41,11 @@ export function offerWarnings(advance: Advance, operator: string, amount: (asset
 
 type Successor = Pick<Lender, "address"> & Partial<Lender>;
 
-/** What the account has to know before its lots pass from one facility to another. */
-export async function successorWarnings(context: ActionContext, from: string, successor: Successor): Promise<Text[]> {
-  const covers = await coverWarnings(context, await lotsOf(context, from), successor.address);
-  return [...(await ownershipWarnings(context, from, successor)), ...covers];
-}
-
-/** Only events have the successor's advance rate and reserve. Without them, the price is bounded less tightly. */
-async function ownershipWarnings(
+/**
+ * What the account has to know before its lots pass from one facility to another. Only events have the successor's
+ * advance rate and reserve. Without them, the price is bounded less tightly.
+ */
+export async function successorWarnings(
   context: ActionContext,
   from: string,
   { address, advanceBps = BPS, initialReserveAssets = 0n }: Successor,

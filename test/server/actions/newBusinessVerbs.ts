@@ -39,7 +39,7 @@ export const UNGUARDED_VERBS = spellOut({
     list-publisher decode`,
   index: "quote fix status",
   invest: `positions facilities listing portfolio tax book orders order fill cancel refund claim transfer
-    free-seat buy sell withdraw withdraw-collateral repay claim-income repay-from-income flag unflag bid
+    free-seat buy sell withdraw withdraw-collateral repay claim-income repay-from-income
     recover mint`,
   lease: `settle pay prepay renew terminate default purchase hand-over end-purchase declare-related
     agree-curtailment agree announce`,

@@ -1,16 +1,15 @@
 import type { Plan } from "../../../server/actions/action.ts";
 import { figureText } from "../../../server/actions/figures.ts";
-import { lendingWarnings } from "../../../server/actions/lending/lendingRisks.ts";
-import { movesPlan, type Move } from "../../../server/actions/lending/markets.ts";
+import { planDeposit } from "../../../server/actions/lending/deposits.ts";
+import { movesPlan } from "../../../server/actions/lending/loans.ts";
 import { readDeposit, readTranche, type HoldingProspect } from "../../../server/actions/shares/prospects.ts";
 import { withReturns } from "../../../server/actions/shares/returns.ts";
 import { withYieldToWorst } from "../../../server/actions/shares/yieldToWorst.ts";
 import { stakeOf } from "../../../server/model/backing.ts";
 import { resultsOf } from "../../../server/model/buying.ts";
-import { PRICE_SCALE } from "../../../server/model/market.ts";
 import { WAD, YEAR_SEC } from "../../../server/protocol/units.ts";
 import { MARKET, NOW, at, casesOf, outlineOf, stateOf, type Scripted } from "../../worlds/scripted.ts";
-import { MARKET_ANSWERS, loanOf } from "../../worlds/scriptedLoan.ts";
+import { MARKET_ANSWERS, USD, loanOf } from "../../worlds/scriptedLoan.ts";
 
 // What a portal says about a facility with 1,000 senior shares that pay 1,100 in a year, and 1,000 shares of equity that
 // get 1,200. If the largest lessee defaults, the senior shares lose 600 and the equity gets 300.
@@ -35,20 +34,20 @@ const PORTAL: Record<string, object> = {
     stops: [run("Leaving", 100, 500)],
   },
   pool: { usageLeaseCount: 0 },
-  market: {
-    id: MARKET.id,
-    facility: "facility",
-    classIndex: 0,
-    isInDeployment: true,
-    supplyRateBps: 400,
-    priceScaled: String(PRICE_SCALE),
-    params: { lltv: String(MARKET.params.lltv) },
-    totalSupplyAssets: "1000",
-    totalSupplyShares: "0",
-    totalBorrowAssets: "500",
-    totalBorrowShares: "500000000",
+  market: { id: MARKET.id, isInDeployment: true, supplyRateBps: 400 },
+  // A market with deposits of 100,000, which the default costs 15,000 and the downturn 30,000.
+  outlook: {
+    forecast: null,
+    outlook: {
+      dates: paying(50_000e6),
+      expectedAssets: "50000000000",
+      repaidAt: String(NOW + YEAR_SEC),
+      losses: {
+        Default: { lostAssets: "15000000000", lostBps: 1_500, atLimitBps: 3_000 },
+        Downturn: { lostAssets: "30000000000", lostBps: 3_000, atLimitBps: null },
+      },
+    },
   },
-  positions: { items: [{ borrowShares: "500000000", collateralShares: "1000" }] },
 };
 
 /** A context with that portal. `portal` changes fields of its answers, and null makes one fail. */
@@ -164,83 +163,23 @@ describe("the yield and the loss that a preview names", () => {
   });
 
   describe("for a market", () => {
-    const { totalBorrowShares } = PORTAL["market"] as { totalBorrowShares: string };
-    const stored = { ...loanOf("me", 0n)["markets.market"], totalSupplyAssets: 1_000n, totalBorrowAssets: 500n };
-    const usual = {
-      ...MARKET_ANSWERS,
-      ...loanOf("me", 0n),
-      "markets.market": { ...stored, totalBorrowShares: BigInt(totalBorrowShares) },
-      "gate.holderOf": { listed: true },
-      move: { verb: "supply", asked: 1_000n },
-    };
+    const usual = { ...MARKET_ANSWERS, ...loanOf("me", 50_000n * USD, 200_000n * USD) };
     const check = casesOf(usual, async (chain) =>
-      told(await movesPlan(withPortal(chain), MARKET, [chain.answers["move"] as Move]), /^Loss|^The same/),
+      told(await planDeposit(withPortal(chain), MARKET, 50_000n * USD), /^Loss|^The same|expected back/),
     );
-    const UNKNOWN = "not known!, up to 100%!";
     check(
       "are a part of the deposits with the new one, and of a loan at the limit",
       {},
-      "-7.65 %!, -30.4 %!, up to 100%!",
+      "October 2025, -10.00 %!, -30.00 %!, -20.00 %!, not known!, up to 100%!",
     );
-    check("are unknown for a stranger's market", { portal: { market: { isInDeployment: false } } }, UNKNOWN);
-    check("are unknown without a price", { portal: { market: { priceScaled: null } } }, UNKNOWN);
-    check("are unknown without the loans", { portal: { positions: null } }, UNKNOWN);
+    const UNKNOWN = "not known, not known!, not known!, up to 100%!";
+    check("are unknown without a portal", { portal: null }, UNKNOWN);
+    check("are unknown if it fails", { portal: { outlook: null } }, UNKNOWN);
+    check("are unknown if it does not know them", { portal: { outlook: { outlook: null } } }, UNKNOWN);
     check("name an early exit to a lender", { portal: { pool: { earlyExit } } }, /exit$/);
-    check("name it to a borrower", { portal: { pool: { earlyExit } }, move: { verb: "borrow", asked: 1n } }, "exit");
-
-    const deal = {
-      ...usual,
-      "facility.state": stateOf("Performing"),
-      "facility.sponsor": at("sponsor"),
-      "facility.asset": at("asset"),
-      ...Object.fromEntries(
-        ["lotCount", "couponE7", "capitalAssets", "paymentCount", "paymentAt"].map((view) => [`facility.${view}`, 0n]),
-      ),
-      "facility.claimAssets": 100n,
-      "facility.fees": [],
-      "facility.enforcementAssets": [100n, 10n],
-      "currencies.rateOf": { rateRay: 1n },
-      "registry.lotCount": 0n,
-      ...Object.fromEntries(
-        ["senior", "equity"].flatMap((name) => [
-          [`${name}.totalSupply`, 0n],
-          [`${name}.balanceOf`, 0n],
-        ]),
-      ),
-    };
-    const STRESS = {
-      sale: /after enforcement/,
-      lenders: /Depositors would/,
-      loan: /Your loan could/,
-      unread: /could not be checked for/,
-    };
-    const checkStress = casesOf(deal, async ({ context, answers }) => {
-      const market = { ...MARKET, params: { ...MARKET.params, ...(answers["params"] as object) } };
-      const downturn = { trancheBps: 1, depositsBps: 0, atLimitBps: 0, ...(answers["downturn"] as object) };
-      const warnings = await lendingWarnings(context, market, answers["loanBps"] as number, downturn as never);
-      return outlineOf({ warnings }, STRESS);
-    });
-    checkStress("leave out a downturn that costs the lenders nothing", {}, "");
-    for (const name of ["depositsBps", "atLimitBps"])
-      checkStress(
-        `name one with any ${name}, although the appraisal is good`,
-        { downturn: { [name]: 1 } },
-        "sale, lenders",
-      );
-    checkStress("leave it out for a borrower whose loan stands", { downturn: { atLimitBps: 1 }, loanBps: 5_000 }, "");
-    checkStress(
-      "warn of any loan against weak equity",
-      { params: { collateralToken: at("equity") }, loanBps: 1 },
-      "sale, loan",
-    );
-    casesOf(deal, async (chain) => {
-      const { warnings = [] } = await movesPlan(withPortal(chain), MARKET, [{ verb: "supply", asked: 1_000n }]);
-      return warnings.map(({ en }) => en);
-    })(
-      "are those of the downturn in its warning",
-      {},
-      /all default, and GPU prices halve, these shares would lose 80\.0 %\. .* Depositors would lose 16\.4 % .* 65\.2 % of a loan/,
-    );
+    casesOf(usual, async (chain) =>
+      told(await movesPlan(withPortal(chain), MARKET, [{ verb: "borrow", asked: 1n }]), /^Loss/),
+    )("name it to a borrower", { portal: { pool: { earlyExit } } }, "exit");
   });
 
   describe("for a holding", () => {
@@ -290,7 +229,7 @@ describe("the yield and the loss that a preview names", () => {
       "100, 100 of 100, 10000",
     );
     const checkDeposit = checkOf((api) => readDeposit(api, MARKET.id));
-    checkDeposit("are a deposit's part of the market's loss", {}, "400, 1530");
+    checkDeposit("are a deposit's part of the market's loss", {}, "400, 1500");
     checkDeposit("are unknown in a stranger's market", { portal: { market: { isInDeployment: false } } }, "null, null");
   });
 });

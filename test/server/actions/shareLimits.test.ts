@@ -22,6 +22,7 @@ import {
   refused,
   type Answers,
 } from "../../worlds/scripted.ts";
+import { MARKET_ANSWERS, holding, loanOf } from "../../worlds/scriptedLoan.ts";
 
 const tokenOf = (name: string, symbol: string) => ({
   [`${name}.symbol`]: symbol,
@@ -135,6 +136,8 @@ describe("the limits of a preview for shares", () => {
     });
     const usual = {
       ...USUAL,
+      ...MARKET_ANSWERS,
+      ...loanOf("me", 0n),
       deployment: OLDER_DEPLOYMENT,
       ...tokenOf("vault", "V"),
       "vault.balanceOf": 0n,
@@ -150,6 +153,7 @@ describe("the limits of a preview for shares", () => {
       debt: /debt becomes yours/,
       behind: /stay behind/,
       queued: /exit redeem --for/,
+      anew: /starts anew/,
     };
     const check = casesOf(usual, async ({ context }) =>
       outlineOf(await recoverWallet.plan(context, { class: SENIOR, lost: at("lost") }), KNOWN),
@@ -158,6 +162,11 @@ describe("the limits of a preview for shares", () => {
     check("takes over collateral", position({ collateralShares: 1n }), "recover(lost), asks");
     check("warns of its debt", position({ collateralShares: 1n, borrowShares: 1n }), "recover(lost), debt, asks");
     check("takes over income without collateral", { "markets.claimableIncome": 1n }, "recover(lost), income, asks");
+    check(
+      "takes over held money without collateral",
+      { deployment: DEPLOYMENT, ...holding(1n) },
+      "recover(lost), anew, asks",
+    );
     check("warns that a deposit stays", position({ supplyShares: 1n }), "lent");
     check("takes over vault shares", { "vault.balanceOf": 1n }, "recover(senior lost), asks");
     check("takes over requests without shares", { "vault.successorOf": ZeroAddress }, "recover(senior lost), asks");
@@ -236,7 +245,7 @@ describe("the limits of a preview for a stablecoin", () => {
     claim: calling("classToken", "claim", [ME], "senior"),
     supply: calling("markets", "supply", [MARKET.params, 1n, 0n, ME, "0x"]),
     repayment: calling("markets", "repay", [MARKET.params, 1n, 0n, ME, "0x"]),
-    loan: calling("markets", "borrow", [MARKET.params, 1n, 0n, ME, ME]),
+    loan: calling("markets", "settleLoan", [MARKET.params, ME]),
     withdrawal: calling("markets", "withdraw", [MARKET.params, 1n, 0n, ME, ME]),
     purchase: calling("exchange", "fill", [order(true), "0x", 1n, 1n, ME]),
     sale: calling("exchange", "fill", [order(false), "0x", 1n, 1n, ME]),

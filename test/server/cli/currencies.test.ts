@@ -225,22 +225,6 @@ describe("yen beside dollars", () => {
       .and.include("tUSD");
   });
 
-  it("a market that lends dollars against a class in yen is not listed, and gets no loan", async () => {
-    const deployment = readDeployment(file());
-    const { id: _, ...sound } = deployment.facilities[1]!.markets[0]!;
-    const params = { ...sound, loanToken: deployment.addresses.asset };
-    const { logs } = await send(as(bob).markets.createMarket(params));
-    expect(await listed("/v1/markets")).to.have.length(2);
-    const created = logs.find(
-      ({ topics }) => topics[0] === as(bob).markets.interface.getEvent("CreateMarket").topicHash,
-    )!;
-    deployment.facilities[1]!.markets = [{ id: created.topics[1]!, ...params }];
-    writeFileSync(join(world.folder, "mixed.json"), JSON.stringify(deployment));
-    expect(await refused(bob, "invest lend --class TKA --amount 1 --deployment mixed.json")).to.include(
-      "lends another token",
-    );
-  });
-
   it("the reserves of every contract in yen are listed, across pages, and add up", async () => {
     await program.follow();
     const reserves: Reserve[] = [];
@@ -258,15 +242,15 @@ describe("yen beside dollars", () => {
     for (const one of reserves) expect(one.balanceAssets, one.kind).to.equal(one.bookedAssets);
   });
 
-  it("a lender is warned while the collateral of open loans has no price", async () => {
-    const lend = () => done(bob, "invest lend --class TKA --amount 1 --dry-run");
+  it("a deposit beside a loan is refused while its collateral has no price", async () => {
+    const lend = "invest lend --class TKA --amount 1 --dry-run";
     const snapshot: unknown = await world.provider.send("evm_snapshot", []);
-    await done(alice, "invest borrow --class TKA --amount 100");
-    expect(await lend()).to.not.include("no usable price");
+    expect(await done(alice, "invest borrow --class TKA --amount 100")).to.include("100.00 MOCK");
+    await done(bob, lend);
     await pass(3 * DAY_SEC);
-    const later = await lend();
+    const later = await refused(bob, lend);
     await world.provider.send("evm_revert", [snapshot]);
-    expect(later, later).to.include("no usable price");
+    expect(later).to.include("Valuation_Stale");
   });
 
   it("the exit finds all that is in yen", async () => {

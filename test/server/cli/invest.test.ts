@@ -37,19 +37,13 @@ const BLOCKS = [
   },
   {
     before: "payment",
-    commands: [
-      "claim --class 0",
-      "repay-from-income",
-      "repay --amount all",
-      "withdraw-collateral --shares all",
-      "cancel --all",
-    ],
+    commands: ["claim --class 0", "repay --amount all", "withdraw-collateral --shares all", "cancel --all"],
   },
 ];
 
 const SENT = "decimals dryRun gasUsed preview transactions";
 const MOVED =
-  "healthAfterWad healthBeforeWad market maxDebtAfterAssets movedAssets movedShares owedAfterAssets owedBeforeAssets utilizationAfterWad verb";
+  "heldAfterAssets market maxDebtAfterAssets movedAssets movedShares owedAfterAssets owedBeforeAssets paidOutAssets sweptAssets utilizationAfterWad verb";
 /** The fields that programs can rely on: those of the result, and those of its preview. */
 const FIELDS: Readonly<Record<string, readonly [string, string?]>> = {
   positions: ["account cashAssets classes decimals markets"],
@@ -60,10 +54,8 @@ const FIELDS: Readonly<Record<string, readonly [string, string?]>> = {
   "transfer --dry-run": ["decimals dryRun preview transactionCount", "givenShares leftShares to token"],
   transfer: [SENT, "givenShares leftShares to token"],
   claim: [SENT, "gotAssets token"],
-  "repay-from-income": [SENT, "owedAfterAssets repaidAssets"],
-  ...Object.fromEntries(
-    ["supply-collateral", "borrow", "repay", "withdraw-collateral"].map((verb) => [verb, [SENT, MOVED]]),
-  ),
+  borrow: [SENT, `${MOVED} payOutAt takeBackAt waitInterestAssets`],
+  ...Object.fromEntries(["supply-collateral", "repay", "withdraw-collateral"].map((verb) => [verb, [SENT, MOVED]])),
 };
 
 describe("rackbond invest", function () {
@@ -124,7 +116,7 @@ describe("rackbond invest", function () {
         const kept = async () => (await done("npm run rackbond -- keeper --once", keeper)).map(({ verb }) => verb);
         expect(await kept()).to.include.members(["record", "settle"]);
         await actorsOf(stage.world, stage.fleet, stage.provider).payRent();
-        expect(await kept()).to.include.members(["collect", "distribute", "appraise"]);
+        expect(await kept()).to.include.members(["collect", "distribute", "appraise", "sweep"]);
         isClaimed = true;
       }
       for (const command of block.commands) {

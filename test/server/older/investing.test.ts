@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { AbiCoder, concat, keccak256, MaxUint256, type Wallet } from "ethers";
 
-import { marketNow, rateAfterWad, type MarketPlace } from "../../../server/actions/lending/marketNow.ts";
+import { marketNow, type MarketPlace } from "../../../server/actions/lending/marketNow.ts";
 import { openClosing } from "../../../server/base/closing.ts";
 import { startKeeper } from "../../../server/keeper/keeper.ts";
 import { send } from "../../../server/protocol/contracts.ts";
@@ -41,7 +41,7 @@ describe("an investor on a deployment of 0.10.0", function () {
     await w.wait(3600);
     const { keeper } = w.cast;
     const { timestamp } = (await w.provider.getBlock("latest"))!;
-    await startKeeper(w.as(keeper), w.deployment, { capital: keeper.address }).run(BigInt(timestamp));
+    await startKeeper(w.as(keeper), w.deployment).run(BigInt(timestamp));
     const shown = JSON.parse(await w.run(saver, "invest positions --json")) as { vault: object };
     expect(shown.vault).to.include({
       vaultShares: String(shares - shares / 100n),
@@ -76,19 +76,40 @@ describe("an investor on a deployment of 0.10.0", function () {
     expect(await w.run(w.borrower, "invest borrow --amount 1", 1)).to.include("Deployment_NoNewBusiness");
   });
 
-  it("is told how far an adaptive rate has moved since the market's last action", async () => {
+  it("takes spare collateral back without repaying, and is told that strangers can liquidate", async () => {
+    const before = await w.cashOf(w.borrower);
+    expect(await w.run(w.borrower, "invest withdraw-collateral --shares 100")).to.include("anybody can liquidate");
+    expect(await w.cashOf(w.borrower)).to.equal(before);
+    expect(await w.run(w.borrower, "invest withdraw-collateral --shares 850", 1)).to.include("Market_Unhealthy");
+    expect(await w.run(w.borrower, "invest positions")).to.include("anybody can liquidate");
+  });
+
+  it("leaves the market as a borrower and as a lender, with exit", async () => {
+    const { lender } = w.cast;
+    expect(await w.run(lender, "exit close --yes", 1)).to.include("until borrowers repay");
+    await w.give(w.borrower, USD);
+    for (const wallet of [w.borrower, lender]) {
+      await w.run(wallet, "exit close --yes");
+      expect([...(await w.contracts.markets.position(w.marketId, wallet))]).to.deep.equal([0n, 0n, 0n]);
+    }
+  });
+
+  it("is shown its debt at an adaptive rate", async () => {
     const { contracts, holder } = w;
     const markets = CODER.encode(["address"], [w.deployment.addresses.markets]);
     const data = concat([readRelease("0.10.0").code["AdaptiveRate"]!, markets]);
     const irm = (await send(holder.connect(w.provider).sendTransaction({ data }))).contractAddress!;
     await send(contracts.markets.enableIrm(irm));
     const market = await openMarket({ irm });
-    await w.wait(6 * 3600);
-    const before = await marketNow(w, market, holder.address);
-    const toldWad = await rateAfterWad(w, market, before, before.totals);
+    const own = w.as(w.borrower);
+    await send(own.classToken(market.params.collateralToken).approve(own.markets, MaxUint256));
+    await send(own.markets.supplyCollateral(market.params, 1_000n * USD, w.borrower, "0x"));
+    await send(own.markets.borrow(market.params, 100n * USD, 0n, w.borrower, w.borrower));
+    await w.wait(30 * 86_400);
+    const { totals } = await marketNow(w, market, w.borrower.address);
     await send(contracts.markets.accrueInterest(market.params));
-    const { rateWad } = await marketNow(w, market, holder.address);
-    expect(Number(toldWad) / Number(rateWad)).to.be.within(0.999, 1.001);
+    expect(totals.totalBorrowAssets).to.be.above(101n * USD);
+    expect((await contracts.markets.market(market.id)).totalBorrowAssets).to.be.closeTo(totals.totalBorrowAssets, 100n);
   });
 
   it("is not asked to fill a successor that lacks its money", async () => {

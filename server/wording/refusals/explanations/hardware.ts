@@ -1,4 +1,4 @@
-/** Registering GPUs, and the bonds and insurance of lots. */
+/** Registering GPUs, and the bonds of lots. */
 export const HARDWARE = {
   Registry_AttestationExpired: "The attestation would have expired at {expiresAt}. Give an expiry in the future.",
   Registry_BadLevel: "There is no evidence level {level}. Give one from 1 to 4.",

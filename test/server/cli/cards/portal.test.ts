@@ -8,12 +8,10 @@ import { Wallet, concat, id } from "ethers";
 import { pointOf } from "../../../../server/attestation/nodekey.ts";
 import { readAgentSettings } from "../../../../server/cli/agent/settingsFile.ts";
 import { readDeployment } from "../../../../server/cli/commandContext.ts";
-import { MARKET_CREATION, ROLES } from "../../../../server/deploy/governance.ts";
-import { GUARDED_LLTV_WAD } from "../../../../server/deploy/parameters.ts";
+import { ROLES } from "../../../../server/deploy/governance.ts";
 import { contractsAt, send } from "../../../../server/protocol/contracts.ts";
 import type { Deployment } from "../../../../server/protocol/deployment.ts";
 import type { OracleCard } from "../../../../server/protocol/oracleCards.ts";
-import { PERMITS, selectorOf } from "../../../../server/protocol/permits.ts";
 import { DAY_SEC } from "../../../../server/protocol/seconds.ts";
 import { facilitySettings } from "../../../../world/facility.ts";
 import { runHere } from "../../../worlds/commands.ts";
@@ -171,7 +169,7 @@ describe("a user's commands, with only a portal and a node", () => {
     expect(await pinned()).to.deep.include({ code: 1, saved: changed.saved });
   });
 
-  it("take a later facility as the chain has it, and only its own markets, if the deployment is guarded", async () => {
+  it("take a later facility as the chain has it, and only its own markets, while only the risk manager creates them", async () => {
     const { deployment } = world;
     served.deployment = { ...deployment, facilities: [] };
     await pinned();
@@ -189,14 +187,15 @@ describe("a user's commands, with only a portal and a node", () => {
 
     const admin = contractsAt(deployment.addresses, world.cast.admin.connect(world.provider));
     const { authority, markets: lending } = admin;
-    const { selector, role } = MARKET_CREATION;
-    await send(authority.setTargetFunctionRole(deployment.addresses.markets, [selector], ROLES[role].roleId));
+    const { selector } = lending.interface.getFunction("createMarket");
+    const giveCreation = (roleId: bigint) =>
+      send(authority.setTargetFunctionRole(deployment.addresses.markets, [selector], roleId));
+    await giveCreation(await authority.PUBLIC_ROLE());
     const markets = real.markets.map((market) => ({ ...market, oracle: STRANGER.address }));
     served.deployment = { ...deployment, facilities: [{ ...real, markets }] };
-    // The markets that anybody could create until now are still there.
     expect((await pinned()).saved.facilities[0]!.markets).to.deep.equal([]);
 
-    await send(lending.enableLltv(GUARDED_LLTV_WAD));
+    await giveCreation(ROLES.RISK.roleId);
     const dates = { raiseUntilAt: START_AT + 9 * DAY_SEC, firstPaymentAt: START_AT + 40 * DAY_SEC };
     const offering = { name: "Other", symbol: "OTHER", seniorAssets: 7n * 10n ** 9n, costAssets: 10n ** 10n, ...dates };
     const other = await createLoan(
@@ -204,8 +203,6 @@ describe("a user's commands, with only a portal and a node", () => {
       facilitySettings(deployment.addresses, world.cast, offering),
       world.cast.equity,
     );
-    const { CLOSED } = PERMITS;
-    await send(authority.setTargetFunctionRole(deployment.addresses.facilities, [selectorOf(CLOSED)], CLOSED.roleId));
     // The portal also names the same markets under a facility whose shares are not their collateral.
     served.deployment = {
       ...deployment,

@@ -1,4 +1,4 @@
-import { id, type Wallet } from "ethers";
+import type { Wallet } from "ethers";
 
 import { gpuModel } from "../../../../world/catalogue.ts";
 import { generateHost } from "../../../../world/exporter.ts";
@@ -48,8 +48,7 @@ export async function startLending(release?: Release) {
   pen.epoch = startEpoch;
   await send(pen.send(await pen.report(LOT_IDS.map((lotId) => later(idle(lotId, 1n))))));
   await fixDay(contracts.computeIndex, cast.publishers, fleet, NOW_AT - DAY);
-  const appraise = () => sendAppraisal(contracts.valuation, deployment.facilities[0]!.address, LOT_IDS);
-  await appraise();
+  await sendAppraisal(contracts.valuation, deployment.facilities[0]!.address, LOT_IDS);
   await fund({ provider, addresses: deployment.addresses }, investor, investor.address, 10_000n * USD);
   const api = await serveChain(provider, deployment);
   let snapshot: unknown = await provider.send("evm_snapshot", []);
@@ -63,7 +62,6 @@ export async function startLending(release?: Release) {
     borrower,
     investor,
     cast,
-    appraise,
     async reset() {
       await provider.send("evm_revert", [snapshot]);
       snapshot = await provider.send("evm_snapshot", []);
@@ -75,20 +73,10 @@ export async function startLending(release?: Release) {
 export const LENDING_CASES: readonly Case<Stage<Awaited<ReturnType<typeof startLending>>>>[] = [
   { verbs: ["invest supply"], prepare: (s) => ({ by: s.investor, flags: "--amount 100" }) },
   {
-    verbs: ["invest bid"],
-    when: "for senior shares",
-    only: "ignoresPortal",
+    verbs: ["invest borrow"],
     async prepare(s) {
-      const { valuation } = s.contracts;
       await s.done(s.borrower, "invest supply-collateral --shares 1000");
-      await s.done(s.borrower, "invest borrow --amount 770");
-      const nowAt = (await s.provider.getBlock("latest"))!.timestamp;
-      const points = [...(await valuation.curve(id(MODEL.name))).residualBps].map((bps) => bps / 10n);
-      await send(valuation.setCurve(id(MODEL.name), nowAt, 400 * DAY, 0, points));
-      for (const lessee of s.cast.lessees)
-        await send(valuation.rate(lessee, { asOfAt: nowAt, maxAgeSec: 0, lesseeBucket: 4 }));
-      await s.appraise();
-      return { by: s.investor, flags: `--borrower ${s.borrower.address} --shares all --limit-price 1 --accept-price` };
+      return { by: s.borrower, flags: "--amount 100" };
     },
   },
   {
