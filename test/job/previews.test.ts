@@ -1,5 +1,4 @@
 import { expect } from "chai";
-import { id } from "ethers";
 
 import { dealTemplate } from "../../server/model/deal/template.ts";
 import { later } from "../../server/model/dealTerms.ts";
@@ -120,23 +119,19 @@ describe("Commands played to their end", () => {
         for (const index of loan.tokens.keys()) expect(await loan.facility.claimAssets(index)).to.equal(0n);
       });
 
-      it("a loan against shares, a bid for them, and the way out", async () => {
+      it("a loan against shares, and the way out", async () => {
         await expectMoved(w.stranger, `invest lend --amount ${some(1_000_000)}`, "movedAssets", -1);
         await w.done(w.alice, `invest post-collateral --shares ${some(1_000_000)}`);
-        await expectMoved(w.alice, `invest borrow --amount ${some(448_000)}`, "movedAssets", 1);
+        const had = await loan.cashOf(w.alice);
+        await w.done(w.alice, `invest borrow --amount ${some(400_000)}`);
+        expect(await loan.cashOf(w.alice), "the money is held").to.equal(had);
         const borrowed = await w.mark();
         await expectResumed(w.alice, "invest repay --amount all", 2);
         await borrowed.restore();
         await w.months(loan.lotIds, 4, 5);
         await expectResumed(w.alice, "exit close --yes", 3);
         await borrowed.restore();
-        const [modelId, nowAt] = [id("NVIDIA H200"), await w.time.latest()];
-        const points = [...(await w.valuation.curve(modelId)).residualBps].map((bps) => (bps * 4n) / 10n);
-        await w.valuation.setCurve(modelId, nowAt, 400 * DAY, 0, points);
-        await w.valuation.rate(w.lessee, { asOfAt: nowAt, maxAgeSec: 0, lesseeBucket: 4 });
-        await wait(1);
-        const bid = `invest bid --borrower ${w.alice.address} --shares all --limit-price 1 --accept-price`;
-        await expectMoved(w.bob, bid, "paidAssets", -1);
+        await w.done(w.alice, "invest repay --amount all");
         await expectMoved(w.stranger, "invest withdraw --amount all", "movedAssets", 1);
       });
 

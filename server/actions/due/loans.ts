@@ -1,8 +1,7 @@
-import { owedAssets } from "../../model/market.ts";
+import { HOLD_SEC, owedAssets } from "../../model/market.ts";
 import { min, sum } from "../../protocol/bigints.ts";
 import { trial } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
-import { DAY_SEC } from "../../protocol/units.ts";
 import { causeOf, type Cause, type Wait } from "../../protocol/waits.ts";
 import { readTokenStatus } from "../stablecoin/tokenStatus.ts";
 import type { Caller, DueCall, WatchedMarket } from "./call.ts";
@@ -10,8 +9,6 @@ import { showLife, type WaitingLoan } from "./life.ts";
 
 // What is due in a lending market: sweeps, the payment of held money, and the start of a wind-up. An older deployment
 // has none of this.
-
-const HOLD_SEC = 7n * DAY_SEC;
 
 /** Sweeps these borrowers' income, and pays out or takes back their held money. Returns what has to wait. */
 export async function keepLoans(caller: Caller, market: WatchedMarket, borrowers: readonly string[]): Promise<Wait[]> {

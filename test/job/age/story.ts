@@ -32,7 +32,7 @@ export interface Telling {
 
 /** The commands that search the whole history themselves. */
 const OWN_SEARCH =
-  /^(?:auditor inventory|compute|deploy (?:handover|oracles|verify)|exit hours|govern (?:offices|call gate\.listHolder)|power|prove)\b/;
+  /^(?:auditor inventory|compute|deploy (?:handover|oracles|verify)|exit hours|govern offices|power|prove)\b/;
 /** A person takes at least this long from one command to the next. */
 const TYPING_SEC = 10;
 const DISTRIBUTE = INTERFACES.facility.encodeFunctionData("distribute");
@@ -41,7 +41,7 @@ const REPORTED_SLOT = toQuantity(260);
 
 /** A command's words before its first option or value. */
 function verbOf(args: readonly string[]): string {
-  const end = args.findIndex((word) => !/^[a-z][a-z-]*$|^gate\./.test(word));
+  const end = args.findIndex((word) => !/^[a-z][a-z-]*$|^(?:gate|markets)\./.test(word));
   return args.slice(0, Math.min(3, end === -1 ? args.length : end)).join(" ");
 }
 
@@ -149,6 +149,7 @@ export async function tell({ stage, isWanted, onCounted }: Telling): Promise<voi
   await follow("investor", "subscribe");
   await follow("operator", "draw");
   await follow("investor", "order");
+  await follow("deployer", "market");
   await appraise();
   await follow("investor", "borrow");
   await others.preview();

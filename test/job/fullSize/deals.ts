@@ -84,7 +84,7 @@ export async function openDeals(options: Options, lots: readonly SimLot[], payme
     }
     await send(as(cast.sponsor).facility(address).startPerforming());
   }
-  return { facilities, indexFeeds: seeded.indexFeeds, model };
+  return { facilities, indexFeeds: seeded.indexFeeds };
 }
 
 /** The local chain takes a transaction without a signature, which is several times as quick. */

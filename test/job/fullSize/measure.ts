@@ -5,7 +5,6 @@ import { rowOf, type Row } from "../../../scripts/bench/rows.ts";
 import { cpuSecOf, peakMiBOf } from "../../../scripts/bench/usage.ts";
 import { startProvider } from "../../../scripts/rehearse/provider.ts";
 import { openClosing, type Closing } from "../../../server/base/closing.ts";
-import { BETWEEN_COUNT } from "../../../server/keeper/loanWatch.ts";
 import { MAX_REPORTED_LOTS } from "../../../server/protocol/telemetry/lotList.ts";
 import { launch, type Variables } from "../../../world/launch.ts";
 import { PROGRAM, startService, untilReady } from "../../worlds/commands.ts";
@@ -160,12 +159,11 @@ async function measureApi(...[stage, closing, say, age]: Parameters<Measure>): P
 async function measureMonthEnd(stage: Stage, closing: Closing, say: Log): Promise<Row[]> {
   const { lotCount } = stage;
   const watched = await startKeeperNode(stage, closing);
-  const { out, peakMiB } = await runCommand(stage, keeperVariables(stage, watched.node.url), ["keeper", "--once"]);
+  const { peakMiB } = await runCommand(stage, keeperVariables(stage, watched.node.url), ["keeper", "--once"]);
   const counts = Map.groupBy(watched.namesOf(), (name) => name);
   for (const [name, { length }] of counts) say(`${length} × ${name}: ${await watched.sumGas(name)} gas`);
   if (["settle", "observe"].some((name) => counts.get(name)?.length !== lotCount))
     throw new Error("a lot was left out");
-  if (!counts.has("liquidate")) say(out.slice(-2_000));
   const methods = [...Map.groupBy(watched.node.calls, ({ method }) => method)];
   say(methods.map(([method, { length }]) => `${length} × ${method}`).join(", "));
   const name = `a month's end of ${lotCount} leases`;
@@ -175,13 +173,6 @@ async function measureMonthEnd(stage: Stage, closing: Closing, say: Log): Promis
   return [
     { ...gas, note: `${await watched.sumGas()} for all ${watched.namesOf().length} transactions` },
     rowOf({ name: `${name}, the node`, unit: "calls", value: callCount, target: LEASE_CALL_COUNT * lotCount }),
-    // The liquidation follows an approval.
-    rowOf({
-      name: `${name}, a liquidation's delay`,
-      unit: "transactions",
-      value: watched.countDelay(),
-      target: BETWEEN_COUNT + 2,
-    }),
     rowOf({ name: `${name}, peak memory`, unit: "MiB", value: peakMiB, target: SERVICE_MIB }),
   ];
 }

@@ -2,27 +2,19 @@ import { Transaction, type Interface } from "ethers";
 
 import { startProvider } from "../../../scripts/rehearse/provider.ts";
 import type { Closing } from "../../../server/base/closing.ts";
-import { INTERFACES, send } from "../../../server/protocol/contracts.ts";
-import { TestStable__factory } from "../../../types/factories/mocks/TestStable__factory.ts";
+import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import type { Stage } from "./stage.ts";
 
-/** The node of a keeper that runs the month's end. With its first observation, the keeper gets the money to buy a loan. */
+/** The node of a keeper that runs the month's end. */
 export async function startKeeperNode(stage: Stage, closing: Closing) {
-  const { chain, provider, past, cast, deployment, debtAssets } = stage;
-  const contracts: Pick<Interface, "getFunction">[] = [
-    INTERFACES.telemetry,
-    INTERFACES.leases,
-    INTERFACES.valuation,
-    INTERFACES.markets,
-  ];
+  const { chain, provider, past } = stage;
+  const contracts: Pick<Interface, "getFunction">[] = [INTERFACES.telemetry, INTERFACES.leases, INTERFACES.valuation];
   const sent: { readonly name: string; readonly hash: string }[] = [];
-  const onSent = async (raw: string) => {
+  const onSent = (raw: string) => {
     const { data, hash } = Transaction.from(raw);
     const name = contracts.map((abi) => abi.getFunction(data.slice(0, 10))?.name).find(Boolean) ?? "other";
-    const isFirst = !sent.some((one) => one.name === name);
     sent.push({ name, hash: hash! });
-    const coin = TestStable__factory.connect(deployment.addresses.asset, cast.admin.connect(provider));
-    if (name === "observe" && isFirst) await send(coin.mint(cast.keeper, 2n * debtAssets));
+    return Promise.resolve();
   };
   const node = await startProvider({ url: chain.url, aged: past.node, onSent });
   closing.add(() => node.close());
@@ -31,9 +23,6 @@ export async function startKeeperNode(stage: Stage, closing: Closing) {
     node,
     /** The functions of the keeper's transactions, in their order. */
     namesOf,
-    /** The transactions from the moment when the liquidation became possible until it was mined. */
-    countDelay: () =>
-      namesOf().includes("liquidate") ? namesOf().indexOf("liquidate") - namesOf().indexOf("observe") : Infinity,
     async sumGas(wanted?: string): Promise<number> {
       let gas = 0n;
       for (const { name, hash } of sent)

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { id, toQuantity, type Wallet } from "ethers";
+import { toQuantity, type Wallet } from "ethers";
 
 import { diceOf } from "../../../scripts/chaos/dice.ts";
 import { readingOf, remember, signed, simulateFleet } from "../../../scripts/chaos/fleet.ts";
@@ -12,7 +12,7 @@ import { pagesOf } from "../../../server/base/pages.ts";
 import { deploy } from "../../../server/deploy/deploy.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { withImplementations } from "../../../server/protocol/clones.ts";
-import { contractsAt, send, sendAppraisal } from "../../../server/protocol/contracts.ts";
+import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { toDeploymentId } from "../../../server/protocol/deployment.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../server/protocol/seconds.ts";
@@ -23,7 +23,6 @@ import { readingDomain } from "../../../server/protocol/telemetry/reading.ts";
 import { buildReport, filingCall } from "../../../server/protocol/telemetry/report.ts";
 import { openFiles } from "../../../server/store/files.ts";
 import { castOf } from "../../../world/cast.ts";
-import { presentCredential } from "../../../world/seed.ts";
 import { Pen, type Report } from "../../contracts/reports.ts";
 import { startEmptyChain } from "../../worlds/chain.ts";
 import { lotsOf } from "../../worlds/crowded.ts";
@@ -68,7 +67,7 @@ export async function setStage(lotCount: number, dayCount: number, closing: Clos
   await past.passUntil(genesisAt + HOUR_SEC);
   const lots = simulateFleet(SEED, lotCount, 1, 8);
   const seeding = { seed: SEED, provider, addresses, cast, genesisAt, startAt: START_AT };
-  const { model, ...deals } = await openDeals(seeding, lots, END_AT + DAY_SEC);
+  const deals = await openDeals(seeding, lots, END_AT + DAY_SEC);
   const known = { id: toDeploymentId(randomUUID()), chainId: CHAIN_ID, startBlock: 0, addresses, identities: [] };
   const deployment = await withImplementations(provider, { ...known, ...deals });
   const [deploymentFile, filesFolder] = [join(folder, "deployment.json"), join(folder, "published")];
@@ -77,7 +76,7 @@ export async function setStage(lotCount: number, dayCount: number, closing: Clos
   await past.passUntil(END_AT);
 
   // The keeper has recorded each midnight. The contract needs those that the month's end reads.
-  const { telemetry, valuation } = as(cast.transmitter);
+  const { telemetry } = as(cast.transmitter);
   for (let at = START_AT; at < END_AT; at += DAY_SEC) await past.commit(at / HOUR_SEC - 1);
   for (const at of [START_AT, END_AT - 28 * DAY_SEC])
     for (const page of pagesOf(lotsOf(0, lotCount - 1), 100))
@@ -103,10 +102,7 @@ export async function setStage(lotCount: number, dayCount: number, closing: Clos
   async function reportHour(): Promise<void> {
     const epoch = state.epoch + 1n;
     const readings = lots.map(({ nodes: [node] }) => {
-      // The keeper buys no shares of a deal whose GPUs were down.
-      const drawn = readingOf(node!, epoch, dice);
-      const devices = drawn.devices.map((device) => ({ ...device, availableSec: BigInt(HOUR_SEC), curtailedSec: 0n }));
-      const one = signed(domain, { ...drawn, devices }, node!.key);
+      const one = signed(domain, readingOf(node!, epoch, dice), node!.key);
       remember(node!, one);
       return { reading: one.reading, readingHash: one.hash, signature: one.json.signature as Hex };
     });
@@ -119,33 +115,9 @@ export async function setStage(lotCount: number, dayCount: number, closing: Clos
     [state, pen.prior] = [hour.state, { reportHash: Pen.hash(report), submittedAt, meters: report.meters }];
   }
 
-  // An investor borrows against the first deal's shares. Its hardware then loses value, and the loan's price falls each hour.
-  const { address: facility, markets } = deployment.facilities[0]!;
-  const params = { ...markets[0]!, lltv: BigInt(markets[0]!.lltv) };
-  const borrower = cast.investors[0]!;
-  const appraiseAt = async (residualBps: number) => {
-    await send(as(cast.admin).valuation.setCurve(id(model.name), END_AT, 400 * DAY_SEC, 0, [residualBps]));
-    await sendAppraisal(valuation, facility, [1n, 2n]);
-  };
-  await reportHour();
-  await appraiseAt(10_000);
-  const own = as(borrower);
-  const shares = (await own.classToken(params.collateralToken).balanceOf(borrower)) / 10n;
-  await send(own.classToken(params.collateralToken).approve(addresses.markets, shares));
-  await send(own.markets.supplyCollateral(params, shares, borrower, "0x"));
-  const debtAssets = (((shares * (await own.classPrice(params.oracle).price())) / 10n ** 36n) * 75n) / 100n;
-  await send(own.markets.borrow(params, debtAssets, 0n, borrower, borrower));
-  for (const { address } of cast.lessees)
-    await send(as(cast.admin).valuation.rate(address, { asOfAt: END_AT, maxAgeSec: 0, lesseeBucket: 0 }));
-  await appraiseAt(5_000);
-  await presentCredential({ cast }, as(cast.admin), cast.keeper.address, END_AT);
-  for (let count = 1; count < REAL_COUNT; count++) {
-    await reportHour();
-    // A step is refused within an hour of the last one, and at the lowest price.
-    await send(as(cast.transmitter).markets.flag(params, borrower)).catch(() => undefined);
-  }
+  for (let count = 0; count < REAL_COUNT; count++) await reportHour();
   await advanceTo(provider, END_AT + DAY_SEC + 5 * FILED_SEC);
 
   const lastDayEpoch = END_AT / HOUR_SEC;
-  return { ...site, cast, deployment, deploymentFile, filesFolder, past, lotCount, debtAssets, lastDayEpoch };
+  return { ...site, cast, deployment, deploymentFile, filesFolder, past, lotCount, lastDayEpoch };
 }

@@ -14,7 +14,7 @@ import { COST, deployBonds, ethers, LOT_BOND, networkHelpers } from "../../contr
 import { MODEL, hashOf, idle, pack } from "../../contracts/reports.ts";
 
 const BOARDS = [{ anchor: identityAnchor("S-000001"), nodeKeyHash: id("a node's key") as Hex }];
-const [FAR_AT, COVER, STAKE, ANSWER_SEC, COURT_ROLE] = [2n ** 40n, 300_000n, 5_000n, 100, 7n];
+const [FAR_AT, STAKE, ANSWER_SEC, COURT_ROLE] = [2n ** 40n, 5_000n, 100, 7n];
 const HALF_HOUR_SEC = 1_800;
 
 /** Lot 4 is a copy of lot 3, and has a bond. The account `injured` stands for a facility of the deployment. */
@@ -92,45 +92,18 @@ describe("the keeper and bonds", () => {
       .dispute(4, epoch, filing.reportHash, meterWordsOf(filing.meters), 0, submittedAt, id("evidence"));
   };
 
-  it("brings a facility the bond and the cover of a doubled lot, within half an hour, and then rests", async () => {
+  it("brings a facility the bond of a doubled lot, within half an hour, and then rests", async () => {
     await w.pledge(4);
-    await w.bonds.connect(w.insurer).giveCover(4, COVER, FAR_AT);
     expect(await verbs()).to.deep.equal([]);
     await freeze();
     expect(await verbs()).to.deep.equal([]);
     await networkHelpers.time.increase(HALF_HOUR_SEC);
-    expect(await verbs()).to.deep.equal(["slash", "meet", "claim"]);
-    expect(await w.coin.balanceOf(w.injured)).to.equal((LOT_BOND * 9n) / 10n + COVER);
-    await w.bonds.connect(w.insurer).giveCover(4, 1n, FAR_AT);
-    expect(await verbs(), "a cover that came after the proof").to.deep.equal([]);
-  });
-
-  it("settles the covers of a facility once its seniors' loss is final, and not before", async () => {
-    const creditor = await ethers.deployContract("MockCreditor");
-    facilities.push({ address: await creditor.getAddress() });
-    await w.registry.connect(w.operator).offerLien(4, creditor);
-    await creditor.takeLien(w.registry, 4);
-    for (const insurer of [w.insurer, w.stranger]) await w.bonds.connect(insurer).giveCover(4, COVER, FAR_AT);
-    await freeze();
-    expect(await verbs()).to.deep.equal(["slash", "meet", "claim"]);
-    await creditor.setSeniorLoss(COVER + 1n);
-    expect(await verbs(), "during the hearing").to.deep.equal([]);
-    const { lossId } = (await w.bonds.queryFilter(w.bonds.filters.LossPending()))[0]!.args;
-    await w.bonds.connect(w.admin).judgeLoss(lossId, true, id("on paper"));
-    expect(await verbs(), "a dismissed loss").to.deep.equal(["settle"]);
-    expect((await w.bonds.coverAt(4, 0)).assets).to.equal(COVER);
-    await w.bonds.connect(w.admin).judgeLoss(lossId, false, id("a true one"));
-    expect(await verbs(), "a reinstated loss").to.deep.equal(["meet"]);
-    await networkHelpers.time.increase(30 * 86_400);
-    expect(await verbs()).to.deep.equal(["settle", "claim"]);
-    expect(await w.coin.balanceOf(creditor)).to.equal((LOT_BOND * 9n) / 10n + COVER + 1n);
-    expect(await w.bonds.claimableAssets(w.insurer)).to.equal(0n);
-    expect(await w.bonds.claimableAssets(w.stranger)).to.equal(COVER - 1n);
+    expect(await verbs()).to.deep.equal(["slash", "claim"]);
+    expect(await w.coin.balanceOf(w.injured)).to.equal((LOT_BOND * 9n) / 10n);
   });
 
   it("pays no gas for a creditor that is no facility of the deployment", async () => {
     await w.pledge(4, w.stranger);
-    await w.bonds.connect(w.insurer).giveCover(4, COVER, FAR_AT);
     await freeze();
     expect(await verbs()).to.deep.equal([]);
     await w.bonds.slashDuplicate(4);

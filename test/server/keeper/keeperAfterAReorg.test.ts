@@ -2,9 +2,9 @@ import { expect } from "chai";
 import { ZeroAddress, id, toBeHex, type Interface, type Provider } from "ethers";
 
 import type { Turn } from "../../../server/keeper/action.ts";
-import { marketKeeper } from "../../../server/keeper/capital.ts";
 import { QUIET_SEC } from "../../../server/keeper/follower.ts";
 import { leaseRoll } from "../../../server/keeper/leases/roll.ts";
+import { marketKeeper } from "../../../server/keeper/markets.ts";
 import { powerKeeper } from "../../../server/keeper/power.ts";
 import { valueKeeper } from "../../../server/keeper/values.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
@@ -75,16 +75,26 @@ const deployment = {
 
 describe("Finding: the keeper remembers what a re-org has changed", () => {
   describe("borrowers", () => {
-    const borrowed = logOf("markets", "Borrow", { id: MARKET_ID, onBehalf: STRANGER });
+    const borrowed = logOf("markets", "Borrow", { id: MARKET_ID, onBehalf: STRANGER, shares: 1n });
     function start(chainId = 31337) {
       const chain = openChain();
-      const watched: string[] = [];
+      const watched = new Set<string>();
+      const totals = { totalBorrowAssets: 0n, totalBorrowShares: 0n };
       const markets = {
         runner: chain.runner,
-        position: (_: string, borrower: string) => answer({ borrowShares: BigInt(watched.push(borrower) * 0) }),
+        market: () => answer(totals),
+        position: (_: string, borrower: string) => answer({ borrowShares: BigInt(watched.add(borrower).size * 0) }),
+        heldLoan: () => answer({ assets: 0n }),
+        claimableIncome: () => answer(0n),
+        isWindingUp: () => answer(false),
       };
-      const keep = marketKeeper({ markets } as never, { ...(deployment as object), chainId } as never, "");
-      const watchedAt = async (nowAt: bigint) => (await keep(turnAt(nowAt)), watched.splice(0));
+      const parts = { dustAssets: () => answer(1n) } as never;
+      const keep = marketKeeper({ markets } as never, { ...(deployment as object), chainId } as never, parts);
+      const watchedAt = async (nowAt: bigint) => {
+        watched.clear();
+        await keep(turnAt(nowAt));
+        return [...watched];
+      };
       return { chain, watchedAt };
     }
 
@@ -92,6 +102,16 @@ describe("Finding: the keeper remembers what a re-org has changed", () => {
       const { chain, watchedAt } = start();
       expect(await watchedAt(1n)).to.deep.equal([]);
       chain.replace(borrowed);
+      expect(await watchedAt(2n)).to.deep.equal([STRANGER]);
+    });
+
+    it("forgets one whose loan is paid out and repaid, and watches it again if the repayment is dropped", async () => {
+      const { chain, watchedAt } = start();
+      const paid = { ...logOf("markets", "PayOut", { id: MARKET_ID, borrower: STRANGER }), index: 1 };
+      const repaid = { ...logOf("markets", "Repay", { id: MARKET_ID, onBehalf: STRANGER, shares: 1n }), index: 2 };
+      chain.replace(borrowed, paid, repaid);
+      expect(await watchedAt(1n)).to.deep.equal([]);
+      chain.replace(borrowed, paid);
       expect(await watchedAt(2n)).to.deep.equal([STRANGER]);
     });
 

@@ -80,28 +80,6 @@ describe("the limits of the keeper's duties", () => {
     check("claims for a facility from dust on", credit("facility", 100n, 100n), "claim(facility), claim(facility)");
     check("leaves dust", credit("facility", 99n, 99n), "");
     check("claims nothing without a credit to a facility", credit("stranger", 100n, 100n), "");
-
-    const lossId = id("loss");
-    const unmet = (name: string) => event("bonds", "LossUnmet", { lossId, injured: at(name) });
-    const loss = { events: [unmet("facility")], "bonds.losses": { assets: 1n }, "bonds.meetLoss": 1n };
-    check("meets a facility's loss, with 200 covers at a time", loss, "meetLoss(200)");
-    check("meets no stranger's loss", { ...loss, events: [unmet("stranger")] }, "");
-    check("leaves a loss that is met", { ...loss, "bonds.losses": { assets: 0n } }, "");
-    check("leaves a loss that no cover pays", { ...loss, "bonds.meetLoss": 0n }, "");
-    check("leaves a dismissed loss", { ...loss, "bonds.meetLoss": refused("Bonds_LossDismissed") }, "");
-    const tooMany = (_: string, count: bigint) => (count > 200n ? refused("Other") : 1n);
-    check(
-      "goes on in parts if the covers cannot be tried at once",
-      { ...loss, "bonds.meetLoss": tooMany },
-      "meetLoss(200)",
-    );
-    const pending = {
-      ...loss,
-      events: [unmet("facility"), event("bonds", "LossPending", { lossId })],
-      "bonds.meetLoss": 0n,
-    };
-    check("settles money that was set aside", pending, "settleLoss(200)");
-    check("waits while the bonds refuse that", { ...pending, "bonds.settleLoss": refused("Bonds_LossOpen") }, "");
   });
 
   describe("for power commitments", () => {
@@ -362,20 +340,10 @@ describe("the limits of the keeper's duties", () => {
     );
 
     const empty = { ...worth({ exitAssets: 0n }), "facility.lotCount": 0n };
-    const closed = {
-      ...empty,
-      "facility.state": stateOf("Closed"),
-      "facility.classToken": by({ 0: at("senior"), 1: at("equity") }),
-    };
+    const closed = { ...empty, "facility.state": stateOf("Closed") };
     const EMPTIED = "appraise(facility [])";
     check("values a facility without lots while it pays", empty, EMPTIED);
     check("does not after its close", closed, "");
-    for (const token of ["senior", "equity"])
-      check(
-        `does while a market holds its ${token} shares`,
-        { ...closed, "markets.postedShares": by({ [token]: 1n }, 0n) },
-        EMPTIED,
-      );
   });
 
   describe("for the feed", () => {
@@ -475,7 +443,7 @@ describe("the limits of the keeper's duties", () => {
 
     it("rests four times as long each time, up to an hour, and doubles the gas up to six times", async () => {
       const dueAt = [0, 60, 300, 1_260, 4_860, 8_460, 12_060, 15_660];
-      const sent = await sentAt("liquidate", dueAt.flatMap((one) => [one - 1, one]).slice(1), reverted);
+      const sent = await sentAt("takeBack", dueAt.flatMap((one) => [one - 1, one]).slice(1), reverted);
       expect(sent).to.deep.equal(dueAt.map((one, place) => `${one} ×${Math.min(2 ** place, 64)}`));
     });
 

@@ -49,7 +49,7 @@ describe("the keeper's day of grace after an outage", () => {
   it("takes few requests, and none for a call that punishes nobody or that a sponsor gains by", async () => {
     const chain = chainOf(MONTH, [1, DAY], [1_000, 2]);
     const heldUntilAt = outageGrace(chain, 42_161);
-    for (const verb of ["settle", "distribute", "declareFailed", "startFunding", "liquidate"] as const)
+    for (const verb of ["settle", "distribute", "declareFailed", "startFunding", "takeBack"] as const)
       expect(await heldUntilAt({ verb, subject: "" })).to.equal(undefined);
     expect(chain.requestCount).to.equal(0);
     for (const verb of ["default", "declareAmortisation", "startAuction"] as const)

@@ -5,8 +5,8 @@ import { startProvider } from "../../../scripts/rehearse/provider.ts";
 import { connectChain } from "../../../server/chain/provider.ts";
 import { turnRunner } from "../../../server/chain/turnRunner.ts";
 import type { Turn } from "../../../server/keeper/action.ts";
-import { marketKeeper } from "../../../server/keeper/capital.ts";
 import { startKeeper } from "../../../server/keeper/keeper.ts";
+import { marketKeeper } from "../../../server/keeper/markets.ts";
 import { contractsAt, type Contracts } from "../../../server/protocol/contracts.ts";
 import { startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
 
@@ -21,11 +21,9 @@ describe("the keeper's requests", function () {
     const { deployment, cast } = world;
     const provider = await connectChain(url, deployment.chainId, { startBlock: deployment.startBlock });
     try {
-      const capital = cast.keeper.address;
       const runner = turnRunner(cast.keeper.connect(provider), provider);
-      const keeper = startKeeper(contractsAt(deployment.addresses, runner), deployment, { capital });
+      const keeper = startKeeper(contractsAt(deployment.addresses, runner), deployment);
       const plain = startKeeper(contractsAt(deployment.addresses, cast.keeper.connect(world.provider)), deployment, {
-        capital,
         isDryRun: true,
       });
       const turn = async () => {
@@ -71,7 +69,7 @@ describe("the keeper's requests", function () {
     const keep = marketKeeper(
       { markets } as unknown as Contracts,
       { ...world.deployment, chainId: 8453, startBlock: 1 },
-      "",
+      {} as never,
     );
     // A block a second. The first turn and one after a long pause read everything. Each range is read twice.
     for (head of [30, 60, 90, 120, 150, 180, 210, 300, 4_000]) await keep({ nowAt: BigInt(head) } as Turn);
