@@ -35,20 +35,20 @@ describe("npm run rehearse -- --life", function () {
       /lessee +warning InvoiceDue: runs lessee pay/,
       /agent +warning LeaseDefault: runs workout standstill/,
       /lessee +critical InvoiceDue: runs lessee pay/,
-      /staff +propose to open lending/,
-      /lender +supplies/,
+      /staff +propose the market/,
+      /saver +supplies/,
       /investor +borrows[^]*staff +warning PauseBorrowing: runs govern call[^]*investor +borrows/,
-      /investor +notice ClaimReady: runs invest repay-from-income/,
+      /keeper +shows that the GPUs worked, and pays out [^]*keeper +ends the debt[^]*investor +borrows/,
+      /SPV +pays the loan off[^]*keeper +ends the debt/,
       /investor +has no debt, and takes back 2,000,000.00 shares/,
-      /lender +withdraws/,
-      /SPV +pays the loan off/,
+      /lender +withdraws[^]*saver +withdraws/,
       /keeper +Closed/,
       /After 3 payment dates, every account agrees with the model/,
     ])
       expect(out).to.match(line);
   });
 
-  it("warns of a failing lessee before the keeper liquidates, and goes on through the agent's offers to the lot's sale", async () => {
+  it("winds the market up after a lessee has failed, and goes on through the agent's offers to the lot's sale", async () => {
     const { code, out, said } = await rehearse("default");
     expect(code, out + said).to.equal(0);
     const executed = (call: string) => [
@@ -56,14 +56,10 @@ describe("npm run rehearse -- --life", function () {
       /agent +warning ProposalReady: runs staff execute/,
     ];
     const course = [
-      /investor +warning LoanAtRisk: A proposal/,
-      /investor +critical LoanAtRisk: .* is overdue/,
+      /keeper +shows that the GPUs worked/,
       /staff +warning PauseBorrowing: runs govern call/,
-      /keeper +flags/,
-      /investor +critical LoanAtRisk: .* was flagged/,
-      /keeper +repays/,
-      /investor +notice LoanLiquidated/,
-      /lender +withdraws/,
+      /keeper +starts the market's wind-up/,
+      /lender +collects/,
       /agent +warning Acceleration: runs workout accelerate/,
       ...executed("Accelerate the loan"),
       /keeper +Enforcement/,
@@ -72,18 +68,14 @@ describe("npm run rehearse -- --life", function () {
       /agent +warning AuctionEnding: runs workout offer/,
       ...executed("no lower than 5,000,000"),
       /buyer +buys the lot for \$5,/,
+      /keeper +ends the debt/,
+      /lender +collects/,
+      /saver +collects/,
       /keeper +pays the price out/,
       /every account agrees with the model/,
     ];
     expect(out).to.match(new RegExp(course.map(({ source }) => source).join("[^]*")));
   });
-
-  if (IS_DEEP)
-    it("fails the default if the borrower is not told", async () => {
-      const { code, said } = await rehearse("default", "--mute", "LoanAtRisk");
-      expect(code).to.equal(1);
-      expect(said).to.include("the borrower did not hear in time");
-    });
 
   if (IS_DEEP)
     it("lets the rating lapse if nobody is told that it expires", async () => {

@@ -10,6 +10,8 @@ import { SAFE_PARTIES, type Stage } from "./stage.ts";
 
 // Compares the token's transfers and balances with the model.
 
+const PARTIES = [...SAFE_PARTIES, "keeper"] as const;
+
 export interface Account {
   readonly name: string;
   readonly paidAssets: bigint;
@@ -33,9 +35,8 @@ export async function readBooks(stage: Stage): Promise<Books> {
     await happeningsOf(stage, facility),
     stage.plot,
   );
-  const parties = [...SAFE_PARTIES, ...(stage.plot.failMonth === undefined ? [] : (["keeper"] as const))];
   const places = [
-    ...parties.map((name) => ({ name, address: stage.addressOf(name), modelAssets: netAssets[name] })),
+    ...PARTIES.map((name) => ({ name, address: stage.addressOf(name), modelAssets: netAssets[name] })),
     { name: "facility contract", address: facility, modelAssets: facilityAssets },
     { name: "lease contract", address: addresses.leases, modelAssets: leaseAssets },
     { name: "bond contract", address: addresses.bonds, modelAssets: bondAssets },
@@ -61,13 +62,19 @@ export async function readBooks(stage: Stage): Promise<Books> {
 async function happeningsOf({ provider, deployment, addressOf }: Stage, facility: string): Promise<Happening[]> {
   const happenings: Happening[] = [];
   const { leases, markets } = deployment().addresses;
-  const sources = { [facility]: INTERFACES.facility, [leases]: INTERFACES.leases, [markets]: INTERFACES.markets };
+  const sources = {
+    [facility]: INTERFACES.facility,
+    [leases]: INTERFACES.leases,
+    [markets]: INTERFACES.markets,
+    [deployment().facilities[0]!.prices[0]!]: INTERFACES.classPrice,
+  };
   for (const log of await provider.getLogs({ address: Object.keys(sources), fromBlock: 0 })) {
     const event = sources[log.address]!.parseLog(log);
     if (event === null) continue;
     const { name, args } = event;
     const isKeepers = name === "AuctionStarted" && (await log.getTransaction()).from === addressOf("keeper");
-    happenings.push({ name, at: BigInt((await log.getBlock()).timestamp), args: args.toObject(), isKeepers });
+    const party = PARTIES.find((one) => addressOf(one) === args.toObject()["onBehalf"]);
+    happenings.push({ name, at: BigInt((await log.getBlock()).timestamp), args: args.toObject(), isKeepers, party });
   }
   return happenings;
 }

@@ -46,6 +46,7 @@ export function expectedOf(happenings: readonly Happening[], { failMonth }: Plot
     agent: 0n,
     buyer: 0n,
     lender: 0n,
+    saver: 0n,
     keeper: 0n,
     market: 0n,
   };

@@ -1,35 +1,41 @@
 import { RATE_CURVE_WAD } from "../../../server/deploy/parameters.ts";
 import * as market from "../../../server/model/market.ts";
 import { claim, transfer, type ShareBook } from "../../../server/model/shares.ts";
-import { min } from "../../../server/protocol/bigints.ts";
-import { RAY, WAD, YEAR_SEC } from "../../../server/protocol/units.ts";
+import { epochEndAt, RAY, WAD, YEAR_SEC } from "../../../server/protocol/units.ts";
 import type { Happening } from "./happening.ts";
 
-// The lending market in the independent model, with one lender and one borrower. The chain supplies the times, the
-// amounts that the parties chose, and the number of shares that a liquidation sold. Interest, income and all repayments
-// are the model's.
+// The lending market in the independent model, with two depositors and one borrower. The chain supplies the times, and
+// the amounts that the parties chose. Interest, income, sweeps, payouts and what is collected are the model's.
 
-const NO_POSITION = { supplyShares: 0n, borrowShares: 0n, collateralShares: 0n };
-/** Health is left to the contract, so every loan passes. */
+type Party = "investor" | "lender" | "saver" | "keeper";
+
+/** The limit of a loan is left to the contract, so every loan passes. */
 const ANY_PRICE = { price: market.PRICE_SCALE * WAD, lltvWad: WAD };
 
 /** Gives the moves for a market's events. They book on the shares of tranche A, and on what each account has gained. */
-export function openLoan(shares: ShareBook, netAssets: Record<"investor" | "lender" | "keeper" | "market", bigint>) {
+export function openLoan(shares: ShareBook, netAssets: Record<Party | "market", bigint>) {
   let totals = { totalSupplyAssets: 0n, totalSupplyShares: 0n, totalBorrowAssets: 0n, totalBorrowShares: 0n };
-  const positions: Record<"investor" | "lender", market.MarketPosition> = {
-    investor: NO_POSITION,
-    lender: NO_POSITION,
-  };
-  let [accruedAt, incomeAssets, claimedAssets] = [0n, 0n, 0n];
+  const none = market.NO_POSITION;
+  const positions: Record<Party, market.MarketPosition> = { investor: none, lender: none, saver: none, keeper: none };
+  let [accruedAt, aliveAt, incomeAssets, claimedAssets, isWindingUp] = [0n, 0n, 0n, 0n, false];
 
-  const apply = (party: keyof typeof positions, verb: market.MarketVerb, amount: market.MarketAmount) => {
-    const effect = market.effectOf(verb, amount, totals, positions[party], ANY_PRICE);
+  const stateAt = (nowAt: bigint) => ({
+    ...ANY_PRICE,
+    nowAt,
+    aliveAt,
+    isWindingUp,
+    isBorrowingPaused: false,
+    isOlder: false,
+  });
+  const book = (party: Party, effect: market.MarketEffect) => {
     [totals, positions[party]] = [effect.totals, effect.position];
     return effect.movedAssets;
   };
-  const pay = (from: keyof typeof netAssets, to: keyof typeof netAssets, assets: bigint) => {
-    netAssets[from] -= assets;
-    netAssets[to] += assets;
+  const apply = ({ party, at }: Happening, verb: market.MarketVerb, amount: market.MarketAmount) =>
+    book(party as Party, market.effectOf(verb, amount, totals, positions[party as Party], stateAt(at)));
+  const payOut = (party: Party, assets: bigint) => {
+    netAssets.market -= assets;
+    netAssets[party] += assets;
   };
   /** The market rounds income down for each share, and again for each holder. */
   const bookIncome = () => {
@@ -38,12 +44,8 @@ export function openLoan(shares: ShareBook, netAssets: Record<"investor" | "lend
     claimedAssets += assets;
     if (posted > 0n) incomeAssets += (((assets * RAY) / posted) * posted) / RAY;
   };
-  const release = (to: "investor" | "keeper", count: bigint) => {
-    bookIncome();
-    apply("investor", "withdrawCollateral", { shares: count });
-    transfer(shares, "market", to, count);
-  };
-  const wholeDebt = () => ({ shares: positions.investor.borrowShares });
+  const settle = ({ at }: Happening) =>
+    payOut("investor", book("investor", market.settleLoan(totals, positions.investor, stateAt(at))));
 
   const moves = {
     CreateMarket: ({ at }) => (accruedAt = at),
@@ -51,26 +53,39 @@ export function openLoan(shares: ShareBook, netAssets: Record<"investor" | "lend
       totals = market.accrued(totals, rateWad(market.utilizationWad(totals)), at - accruedAt, 0n);
       accruedAt = at;
     },
-    Supply: ({ args }) => pay("lender", "market", apply("lender", "supply", { assets: args["assets"]! })),
-    Withdraw: () => pay("market", "lender", apply("lender", "withdraw", { shares: positions.lender.supplyShares })),
-    SupplyCollateral({ args }) {
-      bookIncome();
-      apply("investor", "supplyCollateral", { shares: args["collateralShares"]! });
-      transfer(shares, "investor", "market", args["collateralShares"]!);
+    Supply: (one) => payOut(one.party as Party, -apply(one, "supply", { assets: one.args["assets"]! })),
+    Withdraw(one) {
+      const party = one.party as Party;
+      payOut(party, apply(one, "withdraw", { shares: positions[party].supplyShares }));
     },
-    WithdrawCollateral: () => release("investor", positions.investor.collateralShares),
-    Borrow: ({ args }) => pay("market", "investor", apply("investor", "borrow", { assets: args["assets"]! })),
+    Collect(one) {
+      const party = one.party as Party;
+      isWindingUp = true;
+      payOut(party, book(party, market.collect(totals, positions[party], stateAt(one.at))));
+    },
+    SupplyCollateral(one) {
+      bookIncome();
+      apply(one, "supplyCollateral", { shares: one.args["collateralShares"]! });
+      transfer(shares, "investor", "market", one.args["collateralShares"]!);
+    },
+    WithdrawCollateral(one) {
+      bookIncome();
+      const count = positions.investor.collateralShares;
+      apply(one, "withdrawCollateral", { shares: count });
+      transfer(shares, "market", "investor", count);
+    },
+    Borrow: (one) => apply(one, "borrow", { assets: one.args["assets"]! }),
+    ShownAlive: ({ args }) => (aliveAt = epochEndAt(args["fromEpoch"]!)),
+    PayOut: settle,
+    TakeBack: settle,
     TakeIncome() {
       bookIncome();
-      const debtAssets = market.owedAssets(totals, positions.investor.borrowShares);
-      const assets = debtAssets === 0n ? incomeAssets : min(incomeAssets, debtAssets);
-      if (debtAssets === 0n) pay("market", "investor", assets);
-      else apply("investor", "repay", assets < debtAssets ? { assets } : wholeDebt());
+      const hasDebt = positions.investor.borrowShares > 0n;
+      const assets = hasDebt
+        ? book("investor", market.repayUpTo(totals, positions.investor, incomeAssets))
+        : incomeAssets;
+      if (!hasDebt) payOut("investor", assets);
       incomeAssets -= assets;
-    },
-    Liquidate({ args }) {
-      pay("keeper", "market", apply("investor", "repay", wholeDebt()));
-      release("keeper", args["seizedCollateralShares"]!);
     },
   } satisfies Record<string, (happening: Happening) => unknown>;
   return { moves, claimedAssets: () => claimedAssets };

@@ -1,29 +1,49 @@
-import { marketNow } from "../../../server/actions/lending/marketNow.ts";
 import { marketsIn } from "../../../server/actions/lending/markets.ts";
 import { assetsOf, decimalOf } from "../../../server/model/dealFigures.ts";
-import { healthOf } from "../../../server/model/market.ts";
+import { measureLoan } from "../../../server/model/market.ts";
+import { answerOrRefusal } from "../../../server/protocol/contracts.ts";
+import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import { BPS } from "../../../server/protocol/units.ts";
 import { dollarText } from "./books.ts";
 import { admit } from "./opening.ts";
 import { DEAL, LENDING, SLUMP_BPS } from "./plot.ts";
 import { argv, type Stage } from "./stage.ts";
 
-// The investor's loan against a part of its shares. Proposals are executed, and income is applied, on notices.
+// The investor's loan against a part of its shares. Proposals are executed on notices, and the keeper does the rest.
 
+export const DEPOSITORS = ["lender", "saver"] as const;
 const ROUND_ASSETS = assetsOf("1000");
 
 export const marketOf = (stage: Stage) => marketsIn(stage.deployment())[0]!;
 
-/** The investor's position with its debt, and the value of its collateral if there is a price. */
+/** The investor's position with its debt, and the lending price of its shares if there is one. */
 export async function loanOf(stage: Stage) {
-  const { totals, position, price } = await marketNow(stage, marketOf(stage), stage.addressOf("investor"));
-  return { ...position, ...healthOf(totals, position, price) };
+  const { markets, classPrice } = stage.contracts;
+  const [{ id, params }, investor] = [marketOf(stage), stage.addressOf("investor")];
+  const [{ borrowShares, collateralShares }, held] = [
+    await markets.position(id, investor),
+    await markets.heldLoan(id, investor),
+  ];
+  const price = await answerOrRefusal(classPrice(params.oracle).price());
+  const limit = { price: typeof price === "bigint" ? price : null, lltvWad: params.lltv };
+  const position = { borrowShares, collateralShares };
+  return { ...position, heldAssets: held.assets, ...measureLoan(await markets.market(id), position, limit) };
+}
+
+/** A depositor takes all that it can now: by a withdrawal, or in a wind-up by collecting. */
+export async function takeDeposit(stage: Stage, depositor: (typeof DEPOSITORS)[number]): Promise<void> {
+  const { markets, classToken } = stage.contracts;
+  const { params } = marketOf(stage);
+  const readCash = () => classToken(params.loanToken).balanceOf(stage.addressOf(depositor));
+  const [beforeAssets, verb] = [await readCash(), (await markets.isWindingUp(params)) ? "collects" : "withdraws"];
+  await stage.act(depositor, argv`invest withdraw --amount all`);
+  await stage.tell(depositor, `${verb} $${dollarText((await readCash()) - beforeAssets)}`);
 }
 
 export const LENDING_INCIDENTS = {
   async openLending({ act, tell }: Stage) {
-    await act("staff", argv`govern propose gate.listHolder markets true`);
-    await tell("staff", "propose to open lending");
+    await act("staff", argv`govern propose markets.createMarket facility1.market0`);
+    await tell("staff", "propose the market for tranche A");
   },
 
   async resumeLending(stage: Stage) {
@@ -33,32 +53,38 @@ export const LENDING_INCIDENTS = {
     await stage.tell("staff", "propose to resume borrowing, because the rent is paid");
   },
 
-  /** Takes the debt up to the plot's part of the collateral's value. */
+  /** Takes the debt up to the plot's part of the shares' lending price. */
   async loan(stage: Stage) {
     const { plot, act, run, tell } = stage;
     if ((await loanOf(stage)).collateralShares === 0n) {
-      await act("lender", argv`invest supply --amount ${LENDING.supplied}`);
-      await tell("lender", `supplies $${dollarText(assetsOf(LENDING.supplied))} to the market of tranche A`);
+      for (const depositor of DEPOSITORS) {
+        const amount = LENDING.deposits[depositor];
+        await act(depositor, argv`invest supply --amount ${amount}`);
+        await tell(depositor, `supplies $${dollarText(assetsOf(amount))} to the market of tranche A`);
+      }
       await act("investor", argv`invest supply-collateral --shares ${LENDING.posted}`);
     }
     // A keeper runs all the time, so the value is fresh when the Safe executes the loan.
     await run(argv`keeper --once`, "keeper");
     const { collateralAssets, owedAssets } = await loanOf(stage);
     if (collateralAssets === null) throw new Error("tranche A has no price to borrow at");
-    const assets = (((collateralAssets * BigInt(plot.loanBps)) / BPS - owedAssets) / ROUND_ASSETS) * ROUND_ASSETS;
+    const { markets } = stage.contracts;
+    const loanBps = plot.loansBps[(await markets.queryFilter(markets.filters.Borrow(), 0)).length]!;
+    const assets = (((collateralAssets * BigInt(loanBps)) / BPS - owedAssets) / ROUND_ASSETS) * ROUND_ASSETS;
     await act("investor", argv`invest borrow --amount ${decimalOf(assets)}`);
-    await tell("investor", `borrows $${dollarText(assets)} against shares worth $${dollarText(collateralAssets)}`);
+    await tell(
+      "investor",
+      `borrows $${dollarText(assets)} against shares that are valued at $${dollarText(collateralAssets)}`,
+    );
+    // The first whole hour after the loan is reported at its end, as oracles do.
+    await stage.pass(2 * HOUR_SEC);
   },
 
   async bidder(stage: Stage) {
-    await admit(stage, "keeper");
-    await stage.act("deployer", argv`invest mint --amount ${LENDING.supplied} --to ${stage.addressOf("keeper")}`);
-    await stage.tell("keeper", "gets a credential and cash, so that it can bid");
     await admit(stage, "buyer");
     await stage.tell("buyer", "gets a credential, so that it can bid for the lot");
   },
 
-  /** The stress by which a market is judged before it is created. */
   async slump({ act, tell }: Stage) {
     const { model } = DEAL.lots[0]!;
     const values = SLUMP_BPS.map((bps) => (bps / 100).toFixed(2)).join(" ");
@@ -70,7 +96,8 @@ export const LENDING_INCIDENTS = {
     const { collateralShares } = await loanOf(stage);
     await stage.act("investor", argv`invest withdraw-collateral --shares all`);
     await stage.tell("investor", `has no debt, and takes back ${dollarText(collateralShares)} shares`);
-    await stage.act("lender", argv`invest withdraw --amount all`);
-    await stage.tell("lender", "withdraws its deposit with its interest");
+    if ((await stage.contracts.markets.claimableIncome(marketOf(stage).params, stage.addressOf("investor"))) > 0n)
+      await stage.act("investor", argv`invest claim-income`);
+    for (const depositor of DEPOSITORS) await takeDeposit(stage, depositor);
   },
 };

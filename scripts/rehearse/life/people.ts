@@ -39,9 +39,7 @@ export async function answer(stage: Stage, { to, notice }: Letter): Promise<bool
   if (subject === "CredentialRequests")
     for (const { holder } of result["requests"] as { holder: string }[])
       await act(argv`credential sign --holder ${holder} --api ${stage.api}`);
-  const isMonthly =
-    (subject === "ClaimReady" && verb !== "invest repay-from-income") ||
-    (subject === "InvoiceDue" && severity === "notice");
+  const isMonthly = subject === "ClaimReady" || (subject === "InvoiceDue" && severity === "notice");
   if (!isMonthly)
     await stage.tell(
       to,
@@ -51,9 +49,7 @@ export async function answer(stage: Stage, { to, notice }: Letter): Promise<bool
 }
 
 async function isWilling(stage: Stage, notice: Letter["notice"]): Promise<boolean> {
-  const { kind, subject, isChoice } = notice;
-  // The investor has spent its loan, so it can only let the income repay it.
-  if (subject === "LoanAtRisk") return false;
+  const { kind, isChoice } = notice;
   if (kind === "InvoiceDue") return canPay(stage.plot, notice);
   // The agent gives time only once, and only to a lessee that will pay.
   if (kind === "LeaseDefault" && stage.plot.standstillMonth === undefined) return false;

@@ -13,8 +13,8 @@ export const START_AT = calendarOf(DEAL).startAt;
 /** A day of a month of the deal. Both count from 1. */
 const dayAt = (month: number, day: number) => later(START_AT, month - 1) + (day - 1) * DAY_SEC;
 
-/** What the lender supplies, and how many of its shares the investor posts. */
-export const LENDING = { supplied: "1000000", posted: "2000000" } as const;
+/** What the two depositors supply, and how many of its shares the investor posts. */
+export const LENDING = { deposits: { lender: "600000", saver: "400000" }, posted: "2000000" } as const;
 
 export const COMMISSIONED_ON = "2027-01-01";
 /** The lot's curve after GPU prices have fallen by 47 %. */
@@ -36,8 +36,8 @@ export interface Plot {
   readonly standstillMonth?: number;
   /** The first month whose rent it never pays. */
   readonly failMonth?: number;
-  /** The part of its collateral's value that the investor borrows. */
-  readonly loanBps: number;
+  /** For each of its loans, the part of its shares' lending price up to which the investor borrows. */
+  readonly loansBps: readonly number[];
   readonly incidents: readonly { readonly at: number; readonly what: Incident }[];
   readonly endAt: number;
 }
@@ -46,7 +46,7 @@ export const PLOTS = {
   whole: {
     lateMonth: 7,
     standstillMonth: 30,
-    loanBps: 3_500,
+    loansBps: [3_500, 3_500, 3_500],
     // One loan is open during the late rent, one during the standstill, and one at the payoff.
     incidents: [
       { at: dayAt(3, 5), what: "openLending" },
@@ -68,7 +68,8 @@ export const PLOTS = {
     validMonths: 3,
     lateMonth: 1,
     standstillMonth: 2,
-    loanBps: 3_500,
+    // One payment date repays the first loan, and the payoff the second.
+    loansBps: [150, 3_500],
     incidents: [
       { at: dayAt(1, 1), what: "stolenKey" },
       { at: dayAt(1, 1), what: "openLending" },
@@ -82,16 +83,15 @@ export const PLOTS = {
     ],
     endAt: dayAt(5, 15),
   },
-  /** GPU prices fall and the lessee fails. The investor's loan is liquidated, and the story ends when the lot's price is paid out. */
+  /** GPU prices fall and the lessee fails. The lending market winds up, and the story ends when the lot's price is paid out. */
   default: {
     failMonth: 2,
-    loanBps: 4_500,
+    loansBps: [4_500],
     incidents: [
       { at: dayAt(1, 1), what: "openLending" },
       { at: dayAt(1, 1), what: "bidder" },
       { at: dayAt(1, 6), what: "loan" },
       { at: dayAt(2, 10), what: "slump" },
-      { at: dayAt(4, 10), what: "leave" },
     ],
     endAt: dayAt(14, 1),
   },

@@ -6,7 +6,7 @@ import { monthEndAt } from "./clock.ts";
 import { watchEnforcement } from "./enforcement.ts";
 import { watchFailure, watchHealth } from "./health.ts";
 import { openInbox } from "./inbox.ts";
-import { watchLoan } from "./liquidation.ts";
+import { watchLoan } from "./loanWatch.ts";
 import { openDeal } from "./opening.ts";
 import { answer, INCIDENTS } from "./people.ts";
 import { argv, setStage, type LifeOptions, type Stage } from "./stage.ts";
@@ -16,7 +16,7 @@ import { argv, setStage, type LifeOptions, type Stage } from "./stage.ts";
 /** How long after its end a month can be invoiced. */
 const INVOICE_SEC = DAY_SEC + HOUR_SEC;
 /** The days until the next round. Daily rounds would take more than an hour. */
-const PAUSE_DAYS = { afterNews: 2, whileLotIsForSale: 2, whileRentIsOpen: 4, quiet: 14 };
+const PAUSE_DAYS = { whileLoanIsHeld: 1, afterNews: 2, whileLotIsForSale: 2, whileRentIsOpen: 4, quiet: 14 };
 
 /** Plays the story, and prints its timeline and its accounts. Throws if anything fails, or differs from the model. */
 export async function rehearseLife(options: LifeOptions): Promise<Books> {
@@ -50,11 +50,10 @@ async function live(stage: Stage, closing: Closing): Promise<void> {
     const roundAt = await nowAt();
     await stage.run(argv`keeper --once`, "keeper");
     await checkHealth();
-    const isSelling = await loan.review();
+    await loan.review();
     const isForSale = await enforcement.review();
     let hasNews = false;
     for (const letter of await readNotices()) {
-      await loan.hear(letter);
       await enforcement.hear(letter);
       if ((await answer(stage, letter)) && letter.notice.subject !== "ClaimReady") hasNews = true;
     }
@@ -66,7 +65,7 @@ async function live(stage: Stage, closing: Closing): Promise<void> {
     const { owedAssets, isInDefault } = (await contracts.leases.lease(1)).status;
     const isRentOpen = owedAssets > 0n && !isInDefault;
     const mood = hasNews ? "afterNews" : isForSale ? "whileLotIsForSale" : isRentOpen ? "whileRentIsOpen" : "quiet";
-    const pauseSec = isSelling ? HOUR_SEC : DAY_SEC * PAUSE_DAYS[mood];
+    const pauseSec = DAY_SEC * PAUSE_DAYS[(await loan.isHeld()) ? "whileLoanIsHeld" : mood];
     const invoiceAt = monthEndAt(roundAt - INVOICE_SEC) + INVOICE_SEC;
     const eventAt = Math.min(invoiceAt, await enforcement.findDueAt(), incidents[0]?.at ?? plot.endAt);
     await stage.passUntil(Math.min((await nowAt()) + pauseSec, eventAt));
