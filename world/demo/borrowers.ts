@@ -1,6 +1,6 @@
 import type { Wallet } from "ethers";
 
-import { PRICE_SCALE } from "../../server/model/market.ts";
+import { owedAssets, PRICE_SCALE } from "../../server/model/market.ts";
 import { min } from "../../server/protocol/bigints.ts";
 import { answerOrRefusal, send } from "../../server/protocol/contracts.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
@@ -20,30 +20,30 @@ const LOAN_BPS = [3_500n, 4_500n];
 const KINK_BPS = 9_000n;
 /** A borrower gets one part in so many of the first investor's shares. */
 const HOLDING_PARTS = 8n;
-/** The market's money may be off by one part in so many until the lender acts. */
-const SUPPLY_PARTS = 500n;
+/** An older loan, and the market's money, may be off by one part in so many until somebody acts. */
+const [LOAN_PARTS, SUPPLY_PARTS] = [20n, 500n];
 
 /** Borrowers without debt take a loan, and the lender brings its supply to size. Both need a price. */
 export async function borrowAndLend(scene: Scene): Promise<void> {
-  if (!scene.takesNewBusiness) {
-    await sweepOlderLoans(scene);
-    return;
-  }
   const price = await answerOrRefusal(scene.as(scene.cast.lender).classPrice(marketOf(scene).oracle).price());
   if (price instanceof Refusal) return;
-  for (const [place, wallet] of scene.cast.borrowers.entries()) await keepLoan(scene, wallet, place, price);
-  await keepSupply(scene, 0n);
+  const keep = scene.takesNewBusiness ? keepLoan : lowerOlderLoan;
+  for (const [place, wallet] of scene.cast.borrowers.entries()) await keep(scene, wallet, place, price);
+  if (scene.takesNewBusiness) await keepSupply(scene, 0n);
 }
 
-/** No keeper does this on an older deployment. */
-async function sweepOlderLoans(scene: Scene): Promise<void> {
-  const market = marketOf(scene);
-  for (const wallet of scene.cast.borrowers) {
-    const { markets } = scene.as(wallet);
-    if ((await markets.position(market.id, wallet.address)).borrowShares === 0n) continue;
-    if ((await markets.claimableIncome(market, wallet.address)) > 0n)
-      await send(markets.repayFromIncome(market, wallet.address));
-  }
+function sizeLoan(collateralShares: bigint, price: bigint, place: number): bigint {
+  return (collateralShares * price * LOAN_BPS[place]!) / (PRICE_SCALE * BPS);
+}
+
+/** A loan of an older deployment can be liquidated, so its borrower repays what is above its size. */
+async function lowerOlderLoan(scene: Scene, wallet: Wallet, place: number, price: bigint): Promise<void> {
+  const [market, { markets }] = [marketOf(scene), scene.as(wallet)];
+  const { collateralShares, borrowShares } = await markets.position(market.id, wallet.address);
+  const wantedAssets = sizeLoan(collateralShares, price, place);
+  const excessAssets = owedAssets(await markets.market(market.id), borrowShares) - wantedAssets;
+  if (excessAssets > wantedAssets / LOAN_PARTS)
+    await send(markets.repay(market, excessAssets, 0n, wallet.address, "0x"));
 }
 
 function marketOf({ deployment }: Scene) {
@@ -68,7 +68,7 @@ async function keepLoan(scene: Scene, wallet: Wallet, place: number, price: bigi
   if (position.borrowShares > 0n || (await markets.isBorrowingPaused(market.id))) return;
   // Income that was left over would repay the new loan at once.
   if ((await markets.claimableIncome(market, address)) > 0n) await send(markets.claimIncome(market, address, address));
-  const assets = (position.collateralShares * price * LOAN_BPS[place]!) / (PRICE_SCALE * BPS);
+  const assets = sizeLoan(position.collateralShares, price, place);
   if (assets === 0n) return;
   await keepSupply(scene, assets);
   await send(markets.borrow(market, assets, 0n, address, address));
