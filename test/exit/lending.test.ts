@@ -139,7 +139,7 @@ describe("a lending market without a keeper", function () {
     expect(await run(lender, "invest lend --amount 1", 1)).to.include("Invest_MarketInTrouble");
     for (const day of ["2026-06-10", "2026-08-10"]) await windUpAt(day);
     expect(await w.contracts.markets.isWindingUp(w.params)).to.equal(true);
-    expect(await run(lender, "exit claim --yes", 1)).to.include("Step: collect ");
+    expect(await run(lender, "exit claim --yes")).to.include("Step: collect ");
     expect(await run(lender, "exit close --yes", 1)).to.include("In the wind-up");
     const hadAssets = await w.cashOf(w.holder);
     const { verb, movedAssets } = await preview(w.holder, "invest withdraw --amount all");

@@ -98,7 +98,7 @@ export const JAPANESE_REFUSALS = withSynonyms({
   Facility_NotAsSeen: () => "確認後にロットまたはリースが変更されました。前払金を確認し、もう一度入札してください。",
   ClassPrice_NoLoans: () =>
     "借入の担保にできるのは、違反がなく正常に稼働し、ロットのある案件の最上位トランシェだけです。条件を満たしてからお試しください。返済は可能です。",
-  ClassPrice_LotsDown: () => "この期間のGPUの可用率が90%未満のため、稼働を確認できません。後の時間帯でお試しください。",
+  ClassPrice_LotsDown: () => "この期間のGPUの稼働率が90%未満のため、稼働を確認できません。後の時間帯でお試しください。",
   ClassPrice_OldPeriod: (f) => `期間は1時間以上とし、前回稼働を確認した${f.time("aliveAt")}より後に開始してください。`,
   ClassPrice_WrongLots: () =>
     "案件のすべての担保ロットを、昇順で1回ずつ指定してください。ロットのない案件では実行できません。",

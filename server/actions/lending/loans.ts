@@ -1,4 +1,4 @@
-import { measureLoan, settleLoan, utilizationWad } from "../../model/market.ts";
+import { liquidAssets, measureLoan, settleLoan, utilizationWad } from "../../model/market.ts";
 import { sum } from "../../protocol/bigints.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
@@ -46,7 +46,11 @@ export async function movesPlan(
   ]);
   demand(now.isCreated, "Market_Unknown", { id: market.id });
   const { isBorrowingPaused, isWindingUp, isOlder } = now.state;
-  const priced = has("borrow") && !isBorrowingPaused && !isWindingUp ? await planPrice(context, market) : undefined;
+  // The model refuses these loans for a cause that no price would change.
+  const isRefused = ({ asked }: Move) =>
+    isBorrowingPaused || isWindingUp || asked === "all" || asked > liquidAssets(now.totals);
+  const needsPrice = left.some((move) => move.verb === "borrow" && !isRefused(move));
+  const priced = needsPrice ? await planPrice(context, market) : undefined;
   const before = { ...now, state: { ...now.state, price: priced?.price ?? now.state.price } };
   const { state, position } = before;
 

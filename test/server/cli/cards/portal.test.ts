@@ -171,6 +171,12 @@ describe("a user's commands, with only a portal and a node", () => {
 
   it("take a later facility as the chain has it, and only its own markets, while only the risk manager creates them", async () => {
     const { deployment } = world;
+    const admin = contractsAt(deployment.addresses, world.cast.admin.connect(world.provider));
+    const { authority, markets: lending } = admin;
+    const { selector } = lending.interface.getFunction("createMarket");
+    const giveCreation = (roleId: bigint) =>
+      send(authority.setTargetFunctionRole(deployment.addresses.markets, [selector], roleId));
+    await giveCreation(await authority.PUBLIC_ROLE());
     served.deployment = { ...deployment, facilities: [] };
     await pinned();
     const real = deployment.facilities[0]!;
@@ -185,12 +191,6 @@ describe("a user's commands, with only a portal and a node", () => {
     const { address, classTokens } = real;
     expect(saved.facilities).to.deep.equal([{ address, classTokens, prices: [], markets: [] }]);
 
-    const admin = contractsAt(deployment.addresses, world.cast.admin.connect(world.provider));
-    const { authority, markets: lending } = admin;
-    const { selector } = lending.interface.getFunction("createMarket");
-    const giveCreation = (roleId: bigint) =>
-      send(authority.setTargetFunctionRole(deployment.addresses.markets, [selector], roleId));
-    await giveCreation(await authority.PUBLIC_ROLE());
     const markets = real.markets.map((market) => ({ ...market, oracle: STRANGER.address }));
     served.deployment = { ...deployment, facilities: [{ ...real, markets }] };
     expect((await pinned()).saved.facilities[0]!.markets).to.deep.equal([]);
