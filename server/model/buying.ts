@@ -80,11 +80,11 @@ export function equityReturn(
   dirtyWad: bigint,
   nowAt: bigint,
 ) {
-  const dates = payments.map(({ dueAt, assets }) => ({ dueAt: BigInt(dueAt), assets: BigInt(assets), leftAssets: 0n }));
+  const dates = payments.map(({ dueAt, assets }) => ({ dueAt: BigInt(dueAt), assets: BigInt(assets) }));
   const backAssets = dates.reduce((sum, { assets }) => sum + assets, 0n);
   return {
     multipleBps: shares * dirtyWad === 0n ? null : Number((backAssets * WAD * BPS) / (shares * dirtyWad)),
-    yieldBps: quoteOfDirty({ nowAt, shares, dates, owedAssets: 0n, accruedAssets: 0n }, dirtyWad).yieldBps,
+    yieldBps: quoteOfDirty({ nowAt, shares, dates, accruedAssets: 0n }, dirtyWad).yieldBps,
   };
 }
 

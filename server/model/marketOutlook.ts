@@ -1,7 +1,6 @@
 import { max, min, minus, sum } from "../protocol/bigints.ts";
 import { BPS, WAD } from "../protocol/units.ts";
 import { findDepositClaim } from "./depositWorth.ts";
-import { lostBpsOf } from "./lendersLoss.ts";
 import { projectLoan, type Loan, type LoanSetting, type Payment } from "./loanCourse.ts";
 import type { TranchePayments } from "./loanCourse.ts";
 import { findDepositCash, PRICE_SCALE, suppliedAssets } from "./market.ts";
@@ -86,6 +85,11 @@ export function projectDeposit(
     repaidAt: restAssets === 0n ? state.nowAt : market.repaidAt,
     losses: { Default: shareLoss(market.losses.Default), Downturn: shareLoss(market.losses.Downturn) },
   };
+}
+
+/** A loss as a part of a whole. It is rounded up, so that no loss reads as none. */
+function lostBpsOf(lostAssets: bigint, allAssets: bigint): number {
+  return allAssets === 0n ? 0 : Number((lostAssets * BPS + allAssets - 1n) / allAssets);
 }
 
 function sumRepayments(loans: readonly Loan[], setting: OutlookSetting, tranche: TranchePayments | null) {

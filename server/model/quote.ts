@@ -10,33 +10,26 @@ import { yearlyRate } from "./yields.ts";
 export interface ClassPlan {
   readonly nowAt: bigint;
   readonly shares: bigint;
-  /** Principal and interest that the class is owed now, and the interest in it that a buyer pays on top of a price. */
-  readonly owedAssets: bigint;
+  /** The interest that a buyer pays on top of a price. */
   readonly accruedAssets: bigint;
-  readonly dates: readonly { readonly dueAt: bigint; readonly assets: bigint; readonly leftAssets: bigint }[];
+  readonly dates: readonly { readonly dueAt: bigint; readonly assets: bigint }[];
 }
 
 /** The plan of a class, from the API's value and calendar. A date that is overdue counts as paid now. */
 export function classPlanOf(
-  {
-    classIndex,
-    totalShares,
-    owedAssets,
-    accruedAssets,
-  }: Pick<ClassValue, "classIndex" | "totalShares" | "owedAssets" | "accruedAssets">,
+  { classIndex, totalShares, accruedAssets }: Pick<ClassValue, "classIndex" | "totalShares" | "accruedAssets">,
   calendar: readonly CalendarDate[],
   nowAt: bigint,
 ): ClassPlan {
   const dates = calendar.flatMap(({ state, dueAt, classes }) => {
-    const { interestDueAssets = null, principalDueAssets = null, leftAssets = null } = classes[classIndex] ?? {};
-    if (state === "Paid" || interestDueAssets === null || principalDueAssets === null || leftAssets === null) return [];
+    const { interestDueAssets = null, principalDueAssets = null } = classes[classIndex] ?? {};
+    if (state === "Paid" || interestDueAssets === null || principalDueAssets === null) return [];
     const assets = BigInt(interestDueAssets) + BigInt(principalDueAssets);
-    return [{ dueAt: BigInt(dueAt) < nowAt ? nowAt : BigInt(dueAt), assets, leftAssets: BigInt(leftAssets) }];
+    return [{ dueAt: BigInt(dueAt) < nowAt ? nowAt : BigInt(dueAt), assets }];
   });
   return {
     nowAt,
     shares: BigInt(totalShares),
-    owedAssets: BigInt(owedAssets),
     accruedAssets: BigInt(accruedAssets),
     dates,
   };

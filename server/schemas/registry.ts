@@ -225,14 +225,14 @@ export const BondSchema = Type.Object(
     unbondingAssets: Amount,
     requiredAssets: Amount,
     isMet: Type.Boolean(),
-    slashedAssets: Amount,
     coverAssets: Type.Optional(
       Type.String({
         ...Amount,
         description:
-          "sum of the covers that have not expired, whomever they pay. Only a lot of a deployment of 0.10.0 or earlier that had a cover or an unmet loss has this and the next two fields",
+          "sum of the covers that have not expired, whomever they pay. Only a lot of a deployment of 0.10.0 or earlier that had a cover or an unmet loss has this, `unmetAssets` and `covers`",
       }),
     ),
+    slashedAssets: Amount,
     unmetAssets: Type.Optional(
       Type.String({ ...Amount, description: "losses that neither the bond nor the covers have paid yet" }),
     ),

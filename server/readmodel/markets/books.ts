@@ -104,7 +104,7 @@ export async function marketIds(
   return rows.map(({ id }) => id);
 }
 
-/** Books after their first `eventCount` events, the last of which is in the block with this number and hash. */
+/** Books after the block with this number and hash. Up to it, all markets together have `eventCount` events. */
 interface KeptBook {
   readonly book: MarketBook;
   readonly eventCount: number;
@@ -114,16 +114,6 @@ interface KeptBook {
 
 // Each payment date adds several events for every loan, so the newest books are kept, and only later events are read.
 const keptBooks = new LRUCache<string, KeptBook>({ max: 256 });
-
-/** The events of the market $1, whose collateral is $2. */
-const OWN_EVENTS = (() => {
-  const creation = eventSql("markets", "CreateMarket", "e");
-  const recipientSet = eventSql("markets", "SetFeeRecipient", "e");
-  const booked = eventSql("markets", "BookIncome", "e");
-  // The other events of a market have its `id` too.
-  return `e.contract = 'markets'
-    and (${creation.text("id")} = $1 or ${recipientSet.is} or ${booked.is} and ${booked.text("collateralToken")} = $2)`;
-})();
 
 /**
  * A market's books, now or after a block; undefined for one that was not created. `isOlder` is that of its system, whose
@@ -140,30 +130,42 @@ export async function marketBookOf(
   const isKept = kept !== undefined && kept.block <= (lastBlock ?? kept.block) && (await isStillTrue(db, kept));
   const start = isKept ? kept : await openBook(db, id, isOlder, lastBlock);
   if (start === undefined) return undefined;
+  const creation = eventSql("markets", "CreateMarket", "e");
+  const recipientSet = eventSql("markets", "SetFeeRecipient", "e");
+  const booked = eventSql("markets", "BookIncome", "e");
+  // The other events of a market have its `id` too.
   const { rows } = await db.query<MarketEvent & { hash: Hex }>(
     `select ${EVENT_ID} "eventId", b.time at, b.hash, e.name, e.tx_hash "transactionHash", e.args
      from events e join blocks b on b.number = e.block
-     where ${OWN_EVENTS} and e.block > $3 and ($4::int8 is null or e.block <= $4) order by e.block, e.log_index`,
+     where e.contract = 'markets' and e.block > $3 and ($4::int8 is null or e.block <= $4)
+       and (${creation.text("id")} = $1 or ${recipientSet.is} or ${booked.is} and ${booked.text("collateralToken")} = $2)
+     order by e.block, e.log_index`,
     [id, start.book.params.collateralToken, start.block, lastBlock ?? null],
   );
   const last = rows.at(-1);
   if (last === undefined) return start.book;
   const book = copyBook(start.book);
   for (const event of rows) enter(book, event);
-  const eventCount = start.eventCount + rows.length;
-  if (lastBlock === undefined)
-    keptBooks.set(key, { book, eventCount, block: placeOf(last.eventId).block, hash: last.hash });
+  if (lastBlock !== undefined) return book;
+  const { block } = placeOf(last.eventId);
+  const eventCount = start.eventCount + (await countEvents(db, start.block, block));
+  keptBooks.set(key, { book, eventCount, block, hash: last.hash });
   return book;
 }
 
 /** False after a reorganisation, and after the follower has added an event that a node had left out. */
-async function isStillTrue(db: Db, { book, eventCount, block, hash }: KeptBook): Promise<boolean> {
-  const { rows } = await db.query<{ eventCount: bigint }>(
-    `select (select count(*) from events e where ${OWN_EVENTS} and e.block <= $3) "eventCount"
-     from blocks where number = $3 and hash = $4`,
-    [book.id, book.params.collateralToken, block, hash],
+async function isStillTrue(db: Db, { eventCount, block, hash }: KeptBook): Promise<boolean> {
+  const { rows } = await db.query<{ hash: Hex }>("select hash from blocks where number = $1", [block]);
+  return rows[0]?.hash === hash && (await countEvents(db, -1n, block)) === eventCount;
+}
+
+/** It counts the events of all markets, because that needs only an index. */
+async function countEvents(db: Db, afterBlock: bigint, lastBlock: bigint): Promise<number> {
+  const { rows } = await db.query<{ count: number }>(
+    "select count(*)::int4 count from events where contract = 'markets' and block > $1 and block <= $2",
+    [afterBlock, lastBlock],
   );
-  return rows[0]?.eventCount === BigInt(eventCount);
+  return rows[0]!.count;
 }
 
 function copyBook(book: MarketBook): MarketBook {

@@ -23,7 +23,7 @@ import {
 } from "../../model/market.ts";
 import type { Liquidation, Market, MarketPoint, Position } from "../../schemas/markets.ts";
 import { minus, sum } from "../../protocol/bigints.ts";
-import type { Contracts } from "../../protocol/contracts.ts";
+import { answerOr, type Contracts } from "../../protocol/contracts.ts";
 import { readMarketPrices, type MarketPrices } from "../../protocol/financing/marketPrices.ts";
 import { BPS, RAY, WAD, YEAR_SEC } from "../../protocol/units.ts";
 import type { PageAfter, PageBefore } from "../pages.ts";
@@ -76,8 +76,9 @@ export async function marketNow(contracts: Contracts, book: MarketBook, nowAt: b
     answerOrNull(model.borrowRate.staticCall(asked, contractTotals(book), { from: markets })),
     adaptive === undefined ? null : answerOrNull(adaptive.rateAtTargetPerSecondRay(book.id)),
     readMarketPrices(contracts, params.oracle),
-    book.isOlder ? 0n : contracts.classPrice(params.oracle).aliveAt(),
-    !book.isOlder && contracts.markets.isWindingUp(params),
+    // One market whose source lacks these views must not take the others' answers with it.
+    book.isOlder ? 0n : answerOr(contracts.classPrice(params.oracle).aliveAt(), 0n),
+    !book.isOlder && answerOr(contracts.markets.isWindingUp(params), book.hasCollected),
     book.isOlder ? 0n : readPerShareRay(contracts, markets, params.collateralToken),
   ]);
   const ratePerSecondWad = rate ?? book.accruals.at(-1)?.ratePerSecondWad ?? 0n;

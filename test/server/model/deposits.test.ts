@@ -1,7 +1,6 @@
 import { expect } from "chai";
 
 import { findDepositWorth, findUnbackedDebt, isEarning } from "../../../server/model/depositWorth.ts";
-import { lostBpsOf } from "../../../server/model/lendersLoss.ts";
 import type { Loan } from "../../../server/model/loanCourse.ts";
 import { accrued, findDepositCash, PRICE_SCALE, type MarketTotals } from "../../../server/model/market.ts";
 import { projectDeposit, projectMarket, type OutlookSetting } from "../../../server/model/marketOutlook.ts";
@@ -94,7 +93,7 @@ describe("the depositors' outlook", () => {
       Default: { lostAssets: 0n, lostBps: 0, atLimitBps: 0 },
       Downturn: { lostAssets: 200_000n, lostBps: 2_000, atLimitBps: 2_500 },
     });
-    expect([lostBpsOf(1n, 1_000_000n), lostBpsOf(0n, 1_000n)], "no loss reads as none").to.deep.equal([1, 0]);
+    expect(project({}, [buildLoan(300_001n)])!.losses.Downturn).to.include({ lostAssets: 1n, lostBps: 1 });
   });
 
   it("warns of a loan at the limit in a market that has none yet", () => {

@@ -6,8 +6,8 @@ const hundredths = (count: bigint) => (WAD * count) / 100n;
 
 describe("a quote", () => {
   // 1,000 shares that have accrued 20, and get 1,122 in a year.
-  const dates = [{ dueAt: YEAR_SEC, assets: 1_122n, leftAssets: 0n }];
-  const plan: ClassPlan = { nowAt: 0n, shares: 1_000n, owedAssets: 1_020n, accruedAssets: 20n, dates };
+  const dates = [{ dueAt: YEAR_SEC, assets: 1_122n }];
+  const plan: ClassPlan = { nowAt: 0n, shares: 1_000n, accruedAssets: 20n, dates };
 
   it("has the price without and with accrued interest, and the yield of what the buyer pays", () => {
     const quote = { cleanWad: WAD, dirtyWad: hundredths(102n), yieldBps: 1_000 };

@@ -151,8 +151,9 @@ describe("capital out of events", () => {
       expect(positions.get(successor)).to.include({ heldAssets: 40n, creditedAssets: 50n, borrowedAt: block * 3600n });
     });
 
-    it("leaves books that it has given out as they are, and still reads a past block", async () => {
+    it("keeps its books, leaves those that it has given out as they are, and still reads a past block", async () => {
       const [before, beforeBlock] = [await read(), block];
+      expect(await read()).to.equal(before);
       await market("TakeBack", { borrower: successor, assets: "40" });
       const held = [await read(), before, await read(beforeBlock)].map(
         (book) => book.positions.get(successor)!.heldAssets,

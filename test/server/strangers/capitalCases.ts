@@ -3,7 +3,6 @@ import { MaxUint256, ZeroAddress, ZeroHash, type Signature } from "ethers";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import { structOf } from "../../../server/protocol/typed.ts";
 import { gateCredential, signCredential } from "../../../server/wording/papers/credential.ts";
-import { Markets__factory } from "../../../types/factories/credit/Markets__factory.ts";
 import { ShareExchange__factory } from "../../../types/factories/exchange/ShareExchange__factory.ts";
 import { START_AT } from "../../worlds/withProgram.ts";
 import { firstAccepted, type Case } from "./case.ts";
@@ -20,7 +19,7 @@ const PERMIT = {
 export function capitalCases(own: Holdings): Case[] {
   const { prepare, contracts, facility, world } = own;
   const { cast, deployment } = world;
-  const { asset, leverage } = deployment.addresses;
+  const { asset } = deployment.addresses;
   const [me, other] = [STRANGER.address, ACCOMPLICE.address];
   const shareToken = facility.classTokens[0]!;
   const params = facility.markets[0]!;
@@ -72,26 +71,11 @@ export function capitalCases(own: Holdings): Case[] {
     sellSignature: signed(sell!),
     buySignature: signed(buy!, me),
   });
-  const signFills = ({ fills }: Record<string, { order: object }[]>) => ({
-    fills: fills!.map((fill) => ({ ...fill, signature: signed(fill.order) })),
-  });
-  const fillsOf = (isSell: boolean) => [{ order: orderOf(other, isSell), signature: "0x", fillShares: USD }];
-  const authorized = async () => {
-    await given(other);
-    if (!(await contracts.markets.isAuthorized(me, leverage)))
-      await prepare("markets.setAuthorization", [leverage, true]);
-  };
-  const levering = (name: FunctionName, ...rest: unknown[]): Case => {
-    const build = { params, ownAssets: 2n * USD, ownShares: 0, minPostedShares: 0, maxBorrowedAssets: USD };
-    return { name, args: () => authorized().then(() => [build, fillsOf(true), [], [], ...rest]), sign: signFills };
-  };
 
-  const signAuthorization = own.signerOf(
-    "markets",
-    structOf(Markets__factory.abi, "setAuthorizationWithSig", "authorization").types,
-  );
   const posted = () => given().then(() => prepare("markets.supplyCollateral", [params, shares, me, "0x"]));
   const borrowed = () => posted().then(() => prepare("markets.borrow", [params, 1, 0, me, me]));
+  // Without debt, held money is paid at once.
+  const repaid = () => borrowed().then(() => prepare("markets.repay", [params, 0, MaxUint256, me, "0x"]));
   const gift = INTERFACES.classToken.encodeFunctionData("transfer", [facility.address, 200n * USD]);
   let issuedAt = START_AT - DAY_SEC;
 
@@ -133,16 +117,6 @@ export function capitalCases(own: Holdings): Case[] {
       }),
     },
     { name: "exchange.cancel", args: () => [orderOf(me, true)] },
-    levering("leverage.leverage"),
-    levering("leverage.leverageBound", MaxUint256),
-    {
-      name: "leverage.deleverage",
-      args: () =>
-        authorized()
-          .then(posted)
-          .then(() => [{ params, maxSoldShares: USD, minProceedsAssets: 0 }, fillsOf(false), []]),
-      sign: signFills,
-    },
     // The stranger's earlier orders are void after this.
     {
       name: "exchange.cancelBelow",
@@ -153,28 +127,16 @@ export function capitalCases(own: Holdings): Case[] {
       },
     },
 
-    firstAccepted(own, "markets.createMarket", "early", () =>
-      own.oddTokens.flatMap((oracle) =>
-        [asset, ...own.oddTokens].map((loanToken) => [{ ...params, oracle, loanToken }]),
-      ),
-    ),
     { name: "markets.accrueInterest", args: () => [params] },
     { name: "markets.supply", args: () => [params, USD, 0, me, "0x"] },
     after(() => prepare("markets.supply", [params, USD, 0, me, "0x"]), "markets.withdraw", [params, 1, 0, me, me]),
     after(given, "markets.supplyCollateral", [params, 1, me, "0x"]),
     after(posted, "markets.withdrawCollateral", [params, 1, me, me]),
     after(borrowed, "markets.repay", [params, 1, 0, me, "0x"]),
+    after(repaid, "markets.settleLoan", [params, me]),
+    after(borrowed, "markets.repayAndWithdraw", [params, 1, me, me]),
     after(posted, "markets.borrow", [params, 1, 0, me, me]),
     { name: "markets.setAuthorization", args: async () => [other, !(await contracts.markets.isAuthorized(me, other))] },
-    {
-      name: "markets.setAuthorizationWithSig",
-      async args() {
-        const nonce = await contracts.markets.nonce(me);
-        const authorization = { authorizer: me, authorized: other, isAuthorized: true, nonce, deadline: MaxUint256 };
-        return [authorization, { v: 0, r: ZeroHash, s: ZeroHash }];
-      },
-      sign: ({ authorization }) => ({ signature: partsOf(signAuthorization(authorization!)) }),
-    },
     firstAccepted(own, "markets.repayFromIncome", "paid", () => [[params, me]]),
     firstAccepted(own, "markets.claimIncome", "paid", () => [[params, other, other]], other),
 

@@ -69,7 +69,7 @@ export async function openHoldings(world: RunningWorld, sender: Sender) {
   };
   await refill();
   for (const { address, code } of ODD_TOKENS) await sender.demand("anvil_setCode", [address, code]);
-  const spenders = ["leases", "bonds", "disputes", "compute", "power", "markets", "exchange", "leverage"] as const;
+  const spenders = ["leases", "bonds", "disputes", "compute", "power", "markets", "exchange"] as const;
   const admin = contractsAt(addresses, cast.admin.connect(provider));
   for (const { address: from } of [STRANGER, ACCOMPLICE]) {
     for (const name of spenders) {
@@ -77,7 +77,7 @@ export async function openHoldings(world: RunningWorld, sender: Sender) {
       await sender.transact({ from, to: addresses.asset, data });
     }
     await presentCredential({ cast }, admin, from, START_AT - 3 * DAY_SEC);
-    for (const name of ["markets", "exchange", "leverage"] as const)
+    for (const name of ["markets", "exchange"] as const)
       await prepare("classToken.approve", [addresses[name], MaxUint256], from);
   }
 
@@ -88,9 +88,9 @@ export async function openHoldings(world: RunningWorld, sender: Sender) {
     return (value: object, signer = me) =>
       keys.get(signer)!.sign(keccak256(concat(["0x1901", domains.get(name)!, encoder.hash(value)])));
   };
-  const { leases, markets, exchange } = contracts;
+  const { leases, exchange } = contracts;
   const classToken = contracts.classToken(facility.classTokens[0]!);
-  for (const [name, contract] of Object.entries({ leases, markets, exchange, classToken }))
+  for (const [name, contract] of Object.entries({ leases, exchange, classToken }))
     domains.set(name, TypedDataEncoder.hashDomain(domainOf(await contract.eip712Domain())));
   const signTerms = signerOf("leases", TERMS.types);
 

@@ -1,4 +1,4 @@
-import { MaxUint256, ZeroHash, id } from "ethers";
+import { ZeroHash, id } from "ethers";
 
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { filingAt } from "../../../server/protocol/filingAt.ts";
@@ -8,7 +8,7 @@ import { filingCall } from "../../../server/protocol/telemetry/report.ts";
 import { nodeKeyOf } from "../../../world/cast.ts";
 import { START_AT } from "../../worlds/withProgram.ts";
 import { firstAccepted, idsUpTo, type Case } from "./case.ts";
-import { DAY_SEC, USD, type Holdings } from "./holdings.ts";
+import { USD, type Holdings } from "./holdings.ts";
 import { ACCOMPLICE, STRANGER } from "./stranger.ts";
 
 /** The registry, bonds, disputes and the records of meters. `reportedLotId` is a lot of the stranger that reports name. */
@@ -44,7 +44,6 @@ export function lotCases(own: Holdings, reportedLotId: bigint): Case[] {
     const lotId = await own.newAttestedLot(2n, undefined, identityRootOf([device, device]));
     await posted(lotId);
     await prepare("registry.offerLien", [lotId, me]);
-    await prepare("bonds.giveCoverTo", [lotId, USD, START_AT + 400 * DAY_SEC, me]);
     await prepare("registry.takeLien", [lotId]);
     return [0, 1].map((index) => identifiedLeaf(lotId, [device, device], index));
   };
@@ -68,7 +67,6 @@ export function lotCases(own: Holdings, reportedLotId: bigint): Case[] {
     await prepare("bonds.proveDuplicate", await doubled());
     return [me];
   };
-  const coveredIds: bigint[] = [];
 
   return [
     { name: "profiles.setProfile", args: () => ["A name", "https://example.org"] },
@@ -109,29 +107,11 @@ export function lotCases(own: Holdings, reportedLotId: bigint): Case[] {
     },
     { name: "bonds.cancelUnbonding", args: async () => [await unbonding()] },
     firstAccepted(own, "bonds.withdraw", "due", () => unbondingIds.map((bondId) => [bondId, me])),
-    {
-      name: "bonds.giveCover",
-      async args() {
-        coveredIds.push(await pledged());
-        const args = [coveredIds.at(-1), USD, START_AT + DAY_SEC];
-        await prepare("bonds.giveCover", args); // one that ends, whatever the next call's end is
-        return args;
-      },
-    },
-    { name: "bonds.giveCoverTo", args: () => [1, USD, START_AT + DAY_SEC, facility.address] },
-    firstAccepted(own, "bonds.endCover", "due", () => coveredIds.map((lotId) => [lotId, 0, me])),
     { name: "bonds.proveDuplicate", args: doubled },
     { name: "bonds.proveCopy", args: async () => (await doubled()).map((leaf) => [leaf]) },
     {
       name: "bonds.slashDuplicate",
       args: async () => [await prepare("registry.proveDuplicate", [...(await doubled()), me])],
-    },
-    {
-      name: "bonds.meetLoss",
-      async args() {
-        await slashed();
-        return [(await bonds.queryFilter(bonds.filters.LossUnmet())).at(-1)!.args.lossId, MaxUint256];
-      },
     },
     { name: "bonds.claim", args: slashed },
     { name: "bonds.claimTo", args: slashed },

@@ -82,7 +82,7 @@ describe(`${STRANGER_COUNT} lots, sites and hosts of a stranger`, function () {
     const { deployment, cast, provider } = world;
     await program.follow();
     const nowAt = BigInt((await provider.getBlock("latest"))!.timestamp);
-    const keeper = startKeeper(contracts, deployment, { isDryRun: true, isWarden: true, capital: cast.keeper.address });
+    const keeper = startKeeper(contracts, deployment, { isDryRun: true, isWarden: true });
     const counted = async <Result>(work: () => Promise<Result>) => {
       [callCount, requestCount] = [0, 0];
       const result = await work();

@@ -19,7 +19,6 @@ export async function runKeeper({ deployment, cast, provider }: RunningWorld, mo
   const done: string[] = [];
   const keeper = startKeeper(contractsAt(deployment.addresses, cast.keeper.connect(provider)), deployment, {
     isWarden: true,
-    capital: cast.keeper.address,
     onFailure: (subject, error) => failures.push(`${subject}: ${String(error).slice(0, 200)}`),
   });
   for (let count = 0; count < mostCount; count++) {

@@ -87,6 +87,7 @@ export async function openSender({ rpcUrl, deployment }: RunningWorld) {
     ...deployment.addresses,
     facility: facility.address,
     classToken: facility.classTokens[0],
+    classPrice: facility.prices[0],
   };
   const transactionOf = (name: FunctionName, values: Values, from: string) => ({
     from,
