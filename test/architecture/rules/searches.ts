@@ -39,7 +39,7 @@ export const BOUNDED_SEARCHES: Readonly<Record<string, string>> = {
   "server/cli/multisig/batches.ts": "the blocks since the batch was saved",
   "server/cli/oracle/check.ts": "the deployment's first blocks",
   "server/deploy/sources.ts": "the deployment's first blocks",
-  "web/pages/markets/MarketSales.tsx": "one block",
+  "server/notify/loanChanges.ts": "the blocks of the last days",
   "web/saved/resuming.ts": "the blocks since the batch was saved",
 };
 

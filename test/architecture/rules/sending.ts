@@ -42,6 +42,16 @@ export function sentAmong(functions: readonly string[], rootPath = ENTRY, rootNa
     const declared = declarationOf(node);
     return declared !== undefined && ts.isVariableDeclaration(declared) ? (declared.initializer ?? node) : node;
   };
+  /** A name, or a parameter whose type lists the names. One that may be any function of a contract shows nothing. */
+  const isSpelled = (node: ts.Expression) => {
+    const declared = declarationOf(node);
+    if (declared === undefined || !ts.isParameter(declared)) return ts.isStringLiteral(node);
+    return (
+      declared.type !== undefined &&
+      ts.isUnionTypeNode(declared.type) &&
+      declared.type.types.every(ts.isLiteralTypeNode)
+    );
+  };
 
   const sentBy = ({ expression, arguments: [first] }: ts.CallExpression, path: string): string[] => {
     // The duties of a facility name its function in a call of `Review.call`.
@@ -61,8 +71,7 @@ export function sentAmong(functions: readonly string[], rootPath = ENTRY, rootNa
         contractsOf(valueOf(method.expression)).map((one) => one.replace(/Interface$/, "")),
         namesOf(first!),
       );
-    if (name === "getFunction" && ts.isStringLiteral(first!))
-      return paired(contractsOf(method.expression), [first.text]);
+    if (name === "getFunction" && isSpelled(first!)) return paired(contractsOf(method.expression), namesOf(first!));
     return bareNames.has(name) ? paired(contractsOf(method.expression), [name]) : [];
   };
 

@@ -45,20 +45,8 @@ export const STANDARDS: Record<string, string[]> = {
     "ERC7943CannotTransfer(address,address,uint256)",
     "ERC7943InsufficientUnfrozenBalance(address,uint256,uint256)",
   ],
-  "Morpho Blue": [
-    "price()",
-    "MarketParams.lltv",
-    "Market.lastUpdate",
-    "Market.fee",
-    "Position.collateral",
-    "isLltvEnabled(uint256)",
-    "market(bytes32)",
-    "position(bytes32,address)",
-    "idToMarketParams(bytes32)",
-    "nonce(address)",
-    "Signature.v",
-    "liquidate((address,address,address,address,uint256),address,uint256,uint256,bytes)",
-  ],
+  // Programs read the markets of older deployments by the same names.
+  "the markets of 0.10.0": ["price()", "MarketParams.lltv", "isLltvEnabled(uint256)", "idToMarketParams(bytes32)"],
   "Chainlink AggregatorV3": ["decimals()", "version()", "latestRoundData()", "getRoundData(uint80)"],
   "OpenZeppelin AccessManager": openZeppelin("AccessManager").filter((member) => !member.startsWith("constructor")),
   "OpenZeppelin's errors and events": [
