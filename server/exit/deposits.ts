@@ -7,8 +7,8 @@ import { attemptPlan, type Exit } from "./steps.ts";
 
 /** Repays the market's loans with their income, and takes as much of the account's deposit as there is cash for. */
 export async function withdraw(exit: Exit, place: MarketPlace): Promise<void> {
-  const { position, state } = await marketNow(exit, place, exit.account);
-  if (position.supplyShares === 0n) return;
+  if ((await exit.contracts.markets.position(place.id, exit.account)).supplyShares === 0n) return;
+  const { state } = await marketNow(exit, place, exit.account);
   if (state.isWindingUp) {
     await sweepMarket(exit, place);
     await takeCash(exit, place);
@@ -29,7 +29,8 @@ export async function withdraw(exit: Exit, place: MarketPlace): Promise<void> {
 
 /** Does what is due for a deposit that stays: the sweeps, and in a wind-up the collection. */
 export async function keepDeposit(exit: Exit, place: MarketPlace): Promise<void> {
-  if ((await exit.contracts.markets.position(place.id, exit.account)).supplyShares === 0n) return;
+  const { markets, released } = exit.contracts;
+  if (released !== undefined || (await markets.position(place.id, exit.account)).supplyShares === 0n) return;
   const { isLasting } = await sweepMarket(exit, place);
   const { totals, position, state } = await marketNow(exit, place, exit.account);
   // The first collection makes a wind-up permanent. One without debt is so already.

@@ -34,8 +34,7 @@ export async function close(exit: Exit, choice: Choice): Promise<void> {
 
 /** Does what is due for the account's loan and deposit, and takes what a market has for it, without closing either. */
 export async function claimIn(exit: Exit, place: MarketPlace): Promise<void> {
-  if (exit.contracts.released !== undefined) return await claimIncome(exit, place);
-  await sweepOwnLoan(exit, place);
+  if (exit.contracts.released === undefined) await sweepOwnLoan(exit, place);
   await settleOwnLoan(exit, place);
   await claimIncome(exit, place);
   await keepDeposit(exit, place);
@@ -74,7 +73,10 @@ async function readDebt(exit: Exit, place: MarketPlace) {
 
 async function repayIn(exit: Exit, place: MarketPlace): Promise<void> {
   const { amount } = exit;
-  if (!(await hasDebt(exit, place))) return await settleOwnLoan(exit, place);
+  if (!(await hasDebt(exit, place))) {
+    await settleOwnLoan(exit, place);
+    return;
+  }
   await sweepOwnLoan(exit, place);
   // A wallet that can repay all gets its held money with that, and needs no sign of life.
   const first = await readDebt(exit, place);

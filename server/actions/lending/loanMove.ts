@@ -152,7 +152,10 @@ function modelMove(
 /** Refuses a payment that the wallet cannot make. Whoever counts on held money for it is told that it is not cash. */
 export function demandCash(cash: Holding, paidAssets: bigint, { position }: MarketNow): void {
   const { heldAssets, borrowedAt } = position;
-  if (heldAssets === 0n || cash.onShortfall !== undefined) return demandHeld(cash, paidAssets);
+  if (heldAssets === 0n || cash.onShortfall !== undefined) {
+    demandHeld(cash, paidAssets);
+    return;
+  }
   const [held, until] = [amount(heldAssets, cash), time(borrowedAt + HOLD_SEC)].map(figureText);
   demand(paidAssets <= cash.units, "Invest_MoneyHeld", {
     en: `Your wallet has too little for this repayment, and ${held} of the loan are still held. Add money, or wait until they are paid out. After ${until} they repay the debt instead.`,
