@@ -4,12 +4,14 @@ import { MaxUint256, ZeroAddress, id, type Signer } from "ethers";
 import { close } from "../../../server/exit/loans.ts";
 import { move } from "../../../server/exit/move.ts";
 import { dealTemplate } from "../../../server/model/deal/template.ts";
+import { contractsAt } from "../../../server/protocol/contracts.ts";
 import { signPaidOrder } from "../../../server/protocol/order.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
 import { MockCoin__factory } from "../../../types/factories/mocks/MockCoin__factory.ts";
 import { seatAgent } from "../../contracts/agentSeat.ts";
 import { accepted } from "../../contracts/dealFileWorld.ts";
 import { DAY } from "../../contracts/facilityWorld.ts";
+import { payHeldLoan } from "../../worlds/heldLoans.ts";
 import { LOAN, twoDealsWorld, type TwoDealsWorld } from "../facility/twoDealsWorld.ts";
 
 // Alice has borrowed against 1,000,000 shares, and Bob's bid rests in the book, when the deal ends.
@@ -43,8 +45,7 @@ function endings(decimalCount: number): void {
     await markets.connect(stranger).supply(market, 1_000_000n * unit, 0, stranger, "0x");
     await markets.connect(alice).claimIncome(market, alice, alice);
     await markets.connect(alice).borrow(market, 440_000n * unit, 0, alice, alice);
-    for (let day = 0; day < 4; day++) await w.pass(1);
-    expect(await markets.queryFilter(markets.filters.PayOut())).to.have.length(1);
+    await payHeldLoan(contractsAt(w.addresses, alice), market, alice.address);
 
     const exchange = (await w.ethers.getContractAt("ShareExchange", w.addresses.exchange)).connect(alice);
     await w.asset.connect(bob).approve(exchange, MaxUint256);

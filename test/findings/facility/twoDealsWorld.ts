@@ -1,4 +1,4 @@
-import { BrowserProvider, MaxUint256, id, type Signer, type TransactionRequest } from "ethers";
+import { BrowserProvider, MaxUint256, id, type ContractRunner, type Signer, type TransactionRequest } from "ethers";
 
 import { directBuilder } from "../../../server/deploy/builder.ts";
 import { buildFacility } from "../../../server/deploy/facility.ts";
@@ -73,9 +73,10 @@ export async function twoDealsWorld(...given: Parameters<typeof keeperWorld>) {
   const contracts = contractsAt(addresses, {
     provider: ethers.provider,
     call: w.call,
+    getAddress: () => admin.getAddress(),
     estimateGas: (request: TransactionRequest) => admin.estimateGas(request),
     sendTransaction: (request: TransactionRequest) => admin.sendTransaction({ ...request, gasLimit: 12_000_000 }),
-  });
+  } as ContractRunner);
   const start = () => startKeeper(contracts, deployment, { isWarden: true });
   let [keeper, renewedAt] = [start(), 0];
 

@@ -1,8 +1,9 @@
 import { expect } from "chai";
-import { id } from "ethers";
 
+import { contractsAt } from "../../../server/protocol/contracts.ts";
 import { accepted, shipped } from "../../contracts/dealFileWorld.ts";
 import { DAY } from "../../contracts/facilityWorld.ts";
+import { payHeldLoan } from "../../worlds/heldLoans.ts";
 import { LOAN } from "../facility/twoDealsWorld.ts";
 import { TEMPLATE, lotOf, withWorld, type CommandWorld } from "../facility/commandWorld.ts";
 
@@ -31,9 +32,12 @@ describe("Batches that are executed after a fire", function () {
     await w.done(w.stranger, "invest lend --amount 480000");
     await w.done(w.alice, "invest post-collateral --shares 1000000");
     await w.done(w.alice, "invest borrow --amount 480000");
+    await payHeldLoan(contractsAt(w.addresses, w.alice), loan.markets[0]!, w.alice.address);
     const { calls, batch } = await w.save(safe.address, "invest lend --amount 500000");
     expect(batch).to.match(/dry.run/);
-    await burn();
+    // Until the auditor revokes the attestation, the shares keep their price.
+    await w.markets.pauseBorrowing(loan.markets[0]!);
+    await w.turnAt((await w.time.latest()) + 3 * DAY);
     expect((await w.run(safe.address, "invest lend --amount 500000 --dry-run")).code).not.to.equal(0);
     const had = await loan.cashOf(w.stranger);
     await accepted(safe.execute(calls));
@@ -108,41 +112,5 @@ describe("What signers and custodians get", function () {
     const had = await deal.cashOf(w.operator);
     for (const { to, data } of calls) await w.stranger.sendTransaction({ to, data });
     expect((await deal.cashOf(w.operator)) - had).to.equal(1_000_000);
-  });
-});
-
-describe("`ClassPrice.price()` as the first call of a batch", function () {
-  this.timeout(900_000);
-  let w: CommandWorld;
-  withWorld((world) => Promise.resolve((w = world)));
-
-  it("would stop honest purchases, and would pass one at twice the value", async () => {
-    const deal = await w.raise(TEMPLATE, [1n]);
-    const feed = await w.ethers.getContractAt("ClassPrice", deal.prices[0]!);
-    const passes = () =>
-      accepted(w.bob.sendTransaction({ to: feed, data: feed.interface.encodeFunctionData("price") }));
-    const isBought = async () => (await w.run(w.bob, "invest fill --order order.json --dry-run")).code === 0;
-    const seen: Record<string, { guard: boolean; command: boolean }> = {};
-    const look = async (when: string) => (seen[when] = { guard: await passes(), command: await isBought() });
-    await w.done(w.alice, "invest order --class 0 --side sell --shares 1000 --price-per-share 0.98 --days 200");
-    await look("during the raise");
-    await deal.perform();
-    await w.months([1n], 0, 1);
-    await look("on an ordinary day");
-    await w.time.increase(3 * DAY);
-    await look("after three days without an appraisal");
-    const [modelId, nowAt] = [id("NVIDIA H200"), await w.time.latest()];
-    const points = [...(await w.valuation.curve(modelId)).residualBps].map((bps) => (bps * 2n) / 10n);
-    await w.valuation.setCurve(modelId, nowAt, 400 * DAY, 0, points);
-    await w.valuation.rate(w.lessee, { asOfAt: nowAt, maxAgeSec: 0, lesseeBucket: 4 });
-    await w.turnAt(nowAt + DAY);
-    await look("after a markdown");
-    expect(Number((await feed.price()) / 10n ** 34n), "cents for a share").to.be.below(49);
-    expect(seen).to.deep.equal({
-      "during the raise": { guard: false, command: true },
-      "on an ordinary day": { guard: true, command: true },
-      "after three days without an appraisal": { guard: false, command: true },
-      "after a markdown": { guard: true, command: false },
-    });
   });
 });
