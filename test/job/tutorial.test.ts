@@ -30,7 +30,7 @@ const STEPS = blocks(PAGE).flatMap(({ info, code }, index, all) => {
 function withoutFigures(output: string): string {
   return output
     .replace(/0x[\da-f]+(\.{3}[\da-f]{4})?/gi, "0x…")
-    .replace(/127\.0\.0\.1:\d+|\d{4}-\d\d-\d\d \d\d:00/g, "…")
+    .replace(/127\.0\.0\.1:\d+|\d{4}-\d\d-\d\d \d\d:\d\d|(?<=repays it by +)\w+ \d{4}/g, "…")
     .replace(/\d[\d,]*\.\d+|(?<=(?:lotId:|lot|gas used:|allocated|% ×) )\d+/g, "…")
     .replace(/(?<=Wh":")[1-9]\d*/g, "…")
     .replace(/ +/g, " ");
@@ -82,6 +82,9 @@ describe("the tutorial", function () {
     expect(withoutFigures(output)).to.equal(withoutFigures(shown));
     const [real, onPage] = [payoutIn(output), payoutIn(shown)];
     for (const { claimed, computed } of [real, onPage]) expect(computed).to.be.within(claimed, claimed + 0.01);
+    const cashIn = (pattern: RegExp) => Number(pattern.exec(output)![1]!.replaceAll(",", ""));
+    const paidOut = cashIn(/has (\S+) tUSD in its wallet/) - cashIn(/Ready to claim.*\n.* (\S+) tUSD\n/);
+    expect(paidOut, "the loan's money").to.be.closeTo(400, 0.005);
     expect(real.shareCount).to.equal(onPage.shareCount);
     expect(PAGE).to.contain(`× 10,000 / ${onPage.shareCount.toLocaleString("en")} = ${onPage.claimed} tUSD`);
   });

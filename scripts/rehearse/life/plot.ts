@@ -69,7 +69,7 @@ export const PLOTS = {
     lateMonth: 1,
     standstillMonth: 2,
     // One payment date repays the first loan, and the payoff the second.
-    loansBps: [150, 3_500],
+    loansBps: [50, 3_500],
     incidents: [
       { at: dayAt(1, 1), what: "stolenKey" },
       { at: dayAt(1, 1), what: "openLending" },
