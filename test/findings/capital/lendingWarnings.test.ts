@@ -13,7 +13,7 @@ async function readWarnings(w: World) {
   const place = { address: w.facility.target, classTokens: [w.market.collateralToken], prices: [], markets };
   const deployment = { addresses, facilities: [place] } as unknown as PublicDeployment;
   const source = { contracts: contractsAt(addresses, w.ethers.provider), deployment, provider: w.ethers.provider };
-  return (await lendingWarnings(source, { id: w.marketId, params: w.market } as never)).map(({ en }) => en).join("\n");
+  return (await lendingWarnings(source, { id: w.marketId, params: w.market })).map(({ en }) => en).join("\n");
 }
 
 describe("Findings: the warnings of a deposit", function () {
