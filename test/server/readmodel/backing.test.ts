@@ -283,6 +283,29 @@ describe("what stands behind a facility's shares", () => {
     });
   });
 
+  describe("while all rent is paid", () => {
+    inWorld(false);
+
+    it("foretells what the contracts pay the first tranche on each date", async () => {
+      const kinds = ["loan", "pool", "yen"] as const;
+      await payRent(2, kinds);
+      const told = await Promise.all(kinds.map(async (kind) => (await read(kind)).outcomes.seniorPayments!.Base));
+      for (const month of [2, 3, 4]) {
+        if (month > 2) await payRent(month, kinds);
+        await goTo(dayAt(month, 20));
+        for (const [place, kind] of kinds.entries()) {
+          await send(five.facilityOf(kind).distribute());
+          const { interestPaidAssets, principalPaidAssets } = (await read(kind)).facility.classes[0]!;
+          const dates = told[place]!.filter(({ dueAt }) => Number(dueAt) <= dayAt(month, 20));
+          const toldAssets = sum(dates.map(({ assets }) => BigInt(assets)));
+          expect(toldAssets, kind)
+            .to.be.above(0n)
+            .and.equal(BigInt(interestPaidAssets) + BigInt(principalPaidAssets));
+        }
+      }
+    });
+  });
+
   describe("once a lessee may leave on any day", () => {
     inWorld(false, 1);
 

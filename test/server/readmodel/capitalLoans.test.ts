@@ -2,8 +2,9 @@ import { expect } from "chai";
 import { join } from "node:path";
 import { MaxUint256, type Wallet } from "ethers";
 
+import { marketNow } from "../../../server/actions/lending/marketNow.ts";
 import type { Program } from "../../../server/local.ts";
-import { HOLD_SEC } from "../../../server/model/market.ts";
+import { effectOf, HOLD_SEC, mostOf } from "../../../server/model/market.ts";
 import { contractsAt, send, sendAppraisal } from "../../../server/protocol/contracts.ts";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import type { AccountPosition, Market, MarketOutlook } from "../../../server/schemas/markets.ts";
@@ -208,6 +209,21 @@ describe("the API's loans and deposits", () => {
       expect(market.worthAssets).to.equal(market.totalSupplyAssets);
       expect(await readOwn(borrower)).to.include({ held: null, course: null });
       expect(await readMarket<MarketOutlook>("/outlook")).to.include({ forecast: null, outlook: null });
+    });
+
+    it("lets shares leave beside debt as far as the model says, which today's market does not", async () => {
+      const market = { id: params().id, params: { ...params(), lltv: BigInt(params().lltv) } };
+      const { totals, position, state } = await marketNow(program, market, borrower.address);
+      const mostShares = mostOf("withdrawCollateral", totals, position, state)!;
+      const mayLeave = (shares: bigint) =>
+        isAccepted(as(borrower).markets.withdrawCollateral.staticCall(params(), shares, borrower, borrower));
+      // The call may be a second later.
+      expect([await mayLeave(mostShares - 100n), await mayLeave(mostShares + 1n)]).to.deep.equal([true, false]);
+      const leave = (shares: bigint, isOlder: boolean) => () =>
+        effectOf("withdrawCollateral", { shares }, totals, position, { ...state, isOlder });
+      expect(leave(mostShares, true)).not.to.throw();
+      expect(leave(mostShares + 1n, true)).to.throw("Market_Unhealthy");
+      expect(leave(1n, false)).to.throw("Market_InDebt");
     });
   });
 });
