@@ -85,9 +85,7 @@ async function deployPriceSource(player: FacilityPlayer, { address }: Both, clas
   const { ethers, networkHelpers } = player.world;
   const takeSecond = () => networkHelpers.time.setNextBlockTimestamp(player.nowAt++);
   await takeSecond();
-  const { contractAddress: valuation } = (await (
-    await (await ethers.provider.getSigner(0)).sendTransaction({ data: ANSWERS_ONE })
-  ).wait())!;
+  const valuation = await new ethers.ContractFactory([], ANSWERS_ONE, await ethers.provider.getSigner(0)).deploy();
   await takeSecond();
   return ethers.deployContract("ClassPrice", [valuation, address, classIndex, ZeroAddress]);
 }
