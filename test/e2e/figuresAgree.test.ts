@@ -12,6 +12,7 @@ import type { Contracts } from "../../server/protocol/contracts.ts";
 import { filingAt } from "../../server/protocol/filingAt.ts";
 import { emptyMeter, unpackMeter } from "../../server/protocol/telemetry/meter.ts";
 import type { Facility } from "../../server/schemas/api.ts";
+import type { MarketOutlook } from "../../server/schemas/markets.ts";
 import type { Portfolio } from "../../server/schemas/money.ts";
 import type { EquityOutcomes } from "../../server/schemas/outcomes.ts";
 import type { MonthlyReport } from "../../server/schemas/reports.ts";
@@ -265,11 +266,19 @@ describe("a deal with skipped hours, curtailment, a new lot, a loan and a deposi
     const belowPar = numberIn(await position.innerText(), /−[\d.]+%\s+−([\d,]+)/);
     await page.unrouteAll({ behavior: "ignoreErrors" });
     for (const lost of [atPar, belowPar]) expect(lost).to.be.closeTo(numberIn(collateral, /You lose\s+([\d,]+)/), 1);
-    const supplying = await run(holder, "invest supply --class RB1A --amount 1 --dry-run");
     agree(lossIn("Downturn"), {
       overview: numberIn(overview, /Loss if all default, and GPU prices halve\s+−([\d.]+)%/),
       collateral: numberIn(collateral, /It is −([\d.]+)% if all default/),
-      command: numberIn(supplying, /these shares would lose ([\d.]+) ?%/),
+    });
+  });
+
+  it("has one loss of a deposit", async () => {
+    const supplying = await run(holder, "invest supply --class RB1A --amount 1 --dry-run");
+    const lending = await shown(`${paths.market}?tab=lend`, /prices halve\s*−?\d/);
+    const { outlook } = await get<MarketOutlook>(`${paths.market}/outlook`);
+    agree(Math.round(outlook!.losses.Downturn.atLimitBps! / 10) / 10, {
+      page: numberIn(lending, /prices halve[^;]+; −?([\d.]+)%/),
+      command: Math.round(10 * numberIn(supplying, /prices halve.+\n.+at the limit\D+([\d.]+)/)) / 10,
     });
   });
 
@@ -279,10 +288,11 @@ describe("a deal with skipped hours, curtailment, a new lot, a loan and a deposi
     const { id } = place!.markets[0]!;
     const [market, held] = [await contracts.markets.market(id), await contracts.markets.position(id, holder)];
     const shares = (await contracts.classToken(place!.classTokens[0]!).balanceOf(holder)) + held.collateralShares;
-    const worthAssets = (shares * (await contracts.classPrice(place!.prices[0]!).price())) / 10n ** 36n;
+    const worthAssets = (shares * (await contracts.valuation.classPriceWad(place!.address, 0))) / 10n ** 18n;
+    const { assets: heldAssets } = await contracts.markets.heldLoan(id, holder);
     const cashAssets = await TestStable__factory.connect(world.deployment.addresses.asset, provider).balanceOf(holder);
     const debtAssets = (held.borrowShares * market.totalBorrowAssets) / market.totalBorrowShares;
-    const expected = Number(worthAssets + cashAssets - debtAssets) / TOKEN + DEPOSIT;
+    const expected = Number(worthAssets + heldAssets + cashAssets - debtAssets) / TOKEN + DEPOSIT;
 
     const year = month.name.slice(0, 4);
     await run(holder, `invest tax --year ${year} --form pdf --out year.pdf`);
@@ -292,11 +302,11 @@ describe("a deal with skipped hours, curtailment, a new lot, a loan and a deposi
       paper: numberIn(textOfPdf(readFileSync(join(stage.folder, "year.pdf"))), /^Net value ([\d,.]+)$/m),
     });
     expect(exact).to.be.closeTo(expected, 0.01);
-    // A page and a command add up four parts that are each cut to cents.
+    // A page and a command add up five parts that are each cut to cents.
     const cents = numberIn(await run(holder, "invest portfolio"), /Net value: ([\d,.]+\d)/);
     agree(cents, {
       page: numberIn(await shown("/portfolio", /Net value, with cash\s*\d/), /Net value, with cash\s+([\d,.]+)/),
     });
-    expect(cents).to.be.closeTo(exact, 0.04);
+    expect(cents).to.be.closeTo(exact, 0.05);
   });
 });

@@ -20,7 +20,7 @@ import {
   startWorld,
   type RunningWorld,
 } from "../worlds/withProgram.ts";
-import { connect, settled } from "./visiting.ts";
+import { connect, settled, unfold } from "./visiting.ts";
 import { injectWallet } from "./wallet.ts";
 
 // Tabs that nobody has touched for minutes, on a small chain of their own.
@@ -30,7 +30,7 @@ const TURN_MS = 120_000;
 const SETTLE_MS = 3_000;
 const SHARE_COUNT = 1_000;
 const USD = 1_000_000n;
-/** Haircuts on the hardware. At the harsh one a loan of 750 can be liquidated. */
+/** Haircuts on the hardware. They move the lending price. */
 const [MILD_BPS, HARSH_BPS] = [500, 9_000];
 
 describe("an idle tab", function () {
@@ -126,8 +126,8 @@ describe("an idle tab", function () {
 
     // A click of the mouse would end the idleness, and so refresh the page.
     await review.dispatchEvent("click");
-    await page.getByRole("dialog").getByText("Loan to value").first().waitFor();
-    const [, shown] = /Loan to value\s+([\d.]+)%/.exec(await page.getByRole("dialog").innerText())!;
+    await unfold(page.getByRole("dialog"));
+    const [, shown] = /Loan to value[^%]+?([\d.]+)%/.exec(await page.getByRole("dialog").innerText())!;
     expect(Number(shown)).to.be.closeTo((100 * loan) / after, 0.11);
   });
 
@@ -136,7 +136,7 @@ describe("an idle tab", function () {
     const [{ params }, shares] = [market(), BigInt(SHARE_COUNT) * USD];
     await send(classToken(params.collateralToken).approve(markets, shares));
     await send(markets.supplyCollateral(params, shares, borrower, "0x"));
-    await send(markets.borrow(params, 750n * USD, 0n, borrower, borrower));
+    await send(markets.borrow(params, 100n * USD, 0n, borrower, borrower));
     await setHaircut(HARSH_BPS);
     await leaveAlone(`/markets/${market().id}`);
     const asked: string[] = [];
@@ -145,9 +145,9 @@ describe("an idle tab", function () {
     expect(asked).to.deep.equal([]);
   });
 
-  it("shows the notice of a liquidation, for which the stream has no event of its own", async () => {
-    await send(as(world.cast.investors[1]!).markets.flag(market().params, borrower));
-    await page.getByText("Your loan is above its limit, and the bonus").waitFor();
+  it("shows a pause of loans, for which the stream has no event of its own", async () => {
+    await send(as(world.cast.admin).markets.pauseBorrowing(market().params));
+    await page.getByText("The guardian has paused new loans").waitFor();
   });
 
   it("shows a payment", async () => {

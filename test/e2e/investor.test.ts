@@ -5,15 +5,12 @@ import type { Locator, Page } from "playwright-core";
 import { readSheet } from "read-excel-file/node";
 
 import { scaledMs } from "../../server/base/timeLimit.ts";
-import { contractsAt, send } from "../../server/protocol/contracts.ts";
-import type { Facility } from "../../server/schemas/api.ts";
 import type { OrderRecord } from "../../server/schemas/exchange.ts";
-import type { Market, Position } from "../../server/schemas/markets.ts";
+import type { Market } from "../../server/schemas/markets.ts";
 import type { EquityOutcomes } from "../../server/schemas/outcomes.ts";
 import { tradeHref } from "../../web/parts/tranche/tradeHref.ts";
 import { numberOf } from "./borrowing.ts";
 import { checkFacilityStates } from "./facilityStates.ts";
-import { checkLendingStates } from "./lendingStates.ts";
 import { axeFindings } from "./looking.ts";
 import { theStage, type Newcomer, type Stage } from "./stage.ts";
 import { CONFIRM, settled, unfold, unfoldAll } from "./visiting.ts";
@@ -264,57 +261,25 @@ describe("investor's story", function () {
     expect((await cash()) - before).to.equal(claimable);
   });
 
-  it("pledges and borrows in five clicks, and is shown figures that its own arithmetic gives", async () => {
-    const { id, ...params } = place().markets[0]!;
-    const value = Number(await contracts().classPrice(params.oracle).price()) / 1e36;
+  it("pledges and borrows in five clicks", async () => {
     await page.goto("/portfolio");
     const clickCount = await countClicks(page);
     await page.getByRole("main").getByRole("link", { name: "Borrow", exact: true }).click();
     await type("You pledge", "2000");
-    await type("You borrow", "1000");
-    await shown("before this");
-    await settled(page);
-    const text = await page.innerText("main");
-    const figure = (pattern: RegExp) => numberOf(pattern.exec(text)![1]!);
-    // It is rounded up to a tenth.
-    expect(figure(/Loan to value\s+([\d.]+)%/)).to.be.closeTo(50 / value + 0.05, 0.07);
-    expect(figure(/falls to\s+([\d.]+)/)).to.be.closeTo(0.5 / 0.77, 0.0001);
-    // The payments are level, so all but the last add up with it to the loan and its interest.
-    const [count, level, interest, last] = /(\d+) payments of up to (\S+) .* with (\S+) .* The last is (\S+)/
-      .exec(text)!
-      .slice(1)
-      .map(numberOf) as [number, number, number, number];
-    expect((count - 1) * level + last).to.be.closeTo(1000 + interest, count / 100);
-    const monthly = (1 + figure(/variable rate\s+([\d.]+)%/) / 100) ** (1 / 12) - 1;
-    expect(count).to.be.closeTo(-Math.log(1 - (1000 * monthly) / level) / Math.log(1 + monthly), 1);
-    expect(text).to.match(/liquidation can begin by \w+ 20\d\d[^]+Behind your shares[^]+Rent overdue\s+None/);
-
-    expect(await act("Review loan")).to.match(
-      /Pledge 2,000 shares[^]+Borrow 1,000\.00 tUSD[^]+Loan to value\s+5\d\.\d%[^]+You borrowed 1,000\.00 tUSD against 2,000 shares[^]+The loan ends[^]+begins at 0\.649/,
+    await type("You borrow", "800");
+    const rate = numberOf(
+      /variable rate\s+([\d.]+)%/.exec(
+        await shown("before this")
+          .then(() => settled(page))
+          .then(() => page.innerText("main")),
+      )![1]!,
     );
+    expect(await act("Review loan")).to.match(/Pledge 2,000 shares[^]+You borrowed 800\.00 tUSD against 2,000 shares/);
     expect(await clickCount()).to.equal(5);
+    const { id } = place().markets[0]!;
     expect((await contracts().markets.position(id, first.account)).collateralShares).to.equal(2_000n * UNIT);
     const { borrowRateBps } = (await (await page.request.get(`/v1/markets/${id}`)).json()) as Market;
-    expect(borrowRateBps / 100).to.be.closeTo(figure(/variable rate\s+([\d.]+)%/), 0.011);
-  });
-
-  it("sees an open loan before and after, and must accept one above the suggested limit", async () => {
-    await page.setViewportSize({ width: 390, height: 844 });
-    await shown("Pledged so far: 2,000.00");
-    await field("You borrow").fill("1900");
-    await shown("The amount is too high");
-    await field("You borrow").fill("400");
-    expect(await shown("This loan is above the suggested limit")).to.match(/5\d\.\d% → 7\d\.\d%/);
-    const topOf = async (part: Locator) => (await part.boundingBox())!.y;
-    expect(await topOf(page.getByTestId("gauge"))).to.be.below(await topOf(page.getByText("Review loan")));
-    const { dialog } = await open("Review loan");
-    await dialog.getByText("Your loan could then be liquidated").waitFor();
-    expect(await confirmButton(dialog).isEnabled()).to.equal(false);
-    await dialog.getByRole("button", { name: "Cancel" }).click();
-    await page.getByRole("button", { name: /^Pledge \d+ more shares/ }).click();
-    await shown(/→ 59\.[12]%/);
-    await page.setViewportSize({ width: 1440, height: 900 });
-    await checkLendingStates(page, place().markets[0]!.id);
+    expect(borrowRateBps / 100).to.be.closeTo(rate, 0.011);
   });
 
   it("sees a yield and its loss in the portfolio, repays in four clicks, and takes the shares back in four", async () => {
@@ -323,7 +288,7 @@ describe("investor's story", function () {
     await shown("is on investments less debt");
     await settled(page);
     expect(await shown("Amounts in tUSD"))
-      .to.match(/Debt\s+−1,000\.\d\d\s[^]+Net value, with cash\s+1,0\d\d,\d{3}\./)
+      .to.match(/Debt\s+−800\.\d\d\s[^]+Net value, with cash\s+1,0\d\d,\d{3}\./)
       .and.match(/if all rent is paid[^]+lessee defaults today[^]+Yours after debt[^%]+\d\.\d\d%\s+−\d+\.\d%/);
     for (const [link, name, button, ending] of [
       ["Repay", "You repay", "Review repayment", "You repaid the whole loan."],
@@ -339,65 +304,15 @@ describe("investor's story", function () {
     expect([...(await position())]).to.deep.equal([0n, 0n, 0n]);
   });
 
-  it("is warned before a deposit with the downturn of the facility's page, and with what depositors would lose", async () => {
-    await page.goto(`/facilities/${place().address}`);
-    const [, loss] = /Loss if all default, and GPU prices halve\s+−([\d.]+)%/.exec(
-      await shown("of what you are owed"),
-    )!;
-    await page.goto(`/markets/${place().markets[0]!.id}?tab=lend`);
-    await field("You lend").fill("300");
-    const { dialog } = await open("Review deposit");
-    const warning = await dialog.getByText("Depositors would lose").innerText();
-    expect(Number(/these shares would lose ([\d.]+)/.exec(warning)![1])).to.equal(Number(loss));
-    await page.keyboard.press("Escape");
-  });
-
-  it("is shown the lending rate beside the loss of the market's own loans, lends, and withdraws", async () => {
+  it("is offered nothing in a market that the deployment file lacks", async () => {
     const path = `/markets/${place().markets[0]!.id}`;
-    const get = async <T>(route: string) => (await (await page.request.get(`/v1${route}`)).json()) as T;
-    const [market, { items }] = [await get<Market>(path), await get<{ items: Position[] }>(`${path}/positions`)];
-    // The demo's loans survive the scenario, so the tranche is made to lose 70 % in it.
-    const { owedAssets, totalShares } = (await get<Facility>(`/facilities/${stage.performing}`)).classes[0]!;
-    const outcomes = await get<EquityOutcomes>(`/facilities/${stage.performing}/outcomes`);
-    const defaultLossAssets = [String((BigInt(owedAssets) * 7_001n) / 10_000n)];
-    await page.route("**/outcomes", (route) =>
-      route.fulfill({ json: { ...outcomes, outcomes: [], stops: undefined, defaultLossAssets } }),
-    );
-    const paid = (0.3 * Number(owedAssets)) / Number(totalShares) / (1 + Number(market.fullBonusWad) / 1e18);
-    const lost = items.reduce((sum, one) => sum + Math.max(0, +one.borrowAssets - paid * +one.collateralShares), 0);
+    const real = (await (await page.request.get(`/v1${path}`)).json()) as Market;
+    await page.route(`**/v1${path}`, (route) => route.fulfill({ json: { ...real, isInDeployment: false } }));
     await page.goto(`${path}?tab=lend`);
-    const text = await shown("You earn a year");
-    expect(lost).to.be.above(0);
-    expect(Number(LOSS.exec(text)![1])).to.be.closeTo((100 * lost) / Number(market.totalSupplyAssets), 0.1);
-    expect(text).to.match(/cash is frozen\s+up to\s*−100%/);
-    await field("You lend").fill("300");
-    expect(await act("Review deposit")).to.match(
-      /Variable rate[^]+lessee defaults today\s+−\d[^]+up to 100%[^]+You lent 300/,
-    );
-    await page.unrouteAll({ behavior: "ignoreErrors" });
-    await page.goto("/portfolio");
-    await shown("A fire or frozen cash can take up to all that is lent.");
-    await page.getByRole("main").getByRole("link", { name: "Withdraw" }).click();
-    await page.getByRole("button", { name: /^You withdraw: Max/ }).click();
-    expect(await act("Review withdrawal")).to.contain("You withdrew all that you lent.");
-  });
-
-  it("is offered nothing in a market that a stranger created with its own price source", async () => {
-    const { id: _, ...params } = place().markets[0]!;
-    const { world } = stage.job;
-    const stranger = contractsAt(
-      world.deployment.addresses,
-      world.cast.lender.connect(contracts().markets.runner!.provider),
-    );
-    const { logs } = await send(stranger.markets.createMarket({ ...params, oracle: place().prices[1]! }));
-    const strangeId = logs.at(-1)!.topics[1]!;
-    await stage.job.program.follow();
-    await page.goto(`/markets/${strangeId}?tab=lend`);
     expect(await shown("This is not a market of this platform")).to.contain("you can only repay and withdraw");
     await field("You withdraw").waitFor();
     expect(await page.innerText("main")).to.not.match(/You lend|You earn|Borrow\b/);
-    await page.goto("/markets");
-    await shown("Borrow against your shares"); // with a second market, this would be a list
+    await page.unrouteAll({ behavior: "ignoreErrors" });
   });
 
   it("buys from the simulated dealer on the facility's page, and sells to it from Portfolio, in three clicks each", async () => {

@@ -1,13 +1,14 @@
 import { expect } from "chai";
 import type { Page } from "playwright-core";
 
+import type { Lease } from "../../server/schemas/leases.ts";
 import type { Market } from "../../server/schemas/markets.ts";
 import { axeFindings } from "./looking.ts";
 import { clipped, settled } from "./visiting.ts";
 
 // A lending market in states that the demo does not have. They are made by changing the API's answers.
 
-/** @param page is that of an account with an open loan, and spare shares */
+/** @param page is that of an account with a deposit, an open loan, and spare shares */
 export async function checkLendingStates(page: Page, id: string, look?: (state: string) => Promise<void>) {
   const real = (await (await page.request.get(`/v1/markets/${id}`)).json()) as Market;
   const field = (name: string) => page.getByRole("textbox", { name, exact: true });
@@ -25,7 +26,7 @@ export async function checkLendingStates(page: Page, id: string, look?: (state: 
 
   for (const [state, other, reason] of [
     ["paused", { isBorrowingPaused: true }, "New loans are paused in this market."],
-    ["unpriced", { priceScaled: null }, "A new loan needs a valid share value."],
+    ["unpriced", { priceScaled: null, sharePriceScaled: null }, "A new loan needs a lending price"],
   ] as const) {
     await change(other);
     expect(await show(state, `/markets/${id}`, "Pledged so far")).to.contain(reason);
@@ -35,10 +36,15 @@ export async function checkLendingStates(page: Page, id: string, look?: (state: 
     await field("You repay").fill("1");
     expect(await isOffered("Review repayment"), state).to.equal(true);
   }
-  expect(await page.getByTestId("gauge").innerText()).to.match(/Loan to value\s+not known/);
-  expect(await show("unpriced-lend", `/markets/${id}?tab=lend`, "You earn")).to.match(
-    /lessee defaults today\s+not known/,
-  );
+  expect(await page.innerText("main")).to.match(/Repaid by the payments in\s+not known/);
+
+  await page.unrouteAll({ behavior: "ignoreErrors" });
+  await page.route(/\/v1\/leases\?payee=/, async (route) => {
+    const { items: leases } = (await (await route.fetch()).json()) as { items: Lease[] };
+    await route.fulfill({ json: { items: leases.map((one) => ({ ...one, isInDefault: true })), next: null } });
+  });
+  expect(await show("default", `/markets/${id}?tab=lend`, "A lessee is in default")).to.contain("You withdraw");
+  expect(await show("default-portfolio", "/portfolio", "A lessee is in default")).to.contain("See your deposit");
 
   await page.unrouteAll({ behavior: "ignoreErrors" });
   const items = [real, { ...real, id: id.replace(/.$/, (last) => (last === "0" ? "1" : "0")), priceScaled: null }];

@@ -2,16 +2,17 @@ import { expect } from "chai";
 import { Wallet } from "ethers";
 import type { Page } from "playwright-core";
 
-import { send } from "../../server/protocol/contracts.ts";
+import { contractsAt, send } from "../../server/protocol/contracts.ts";
 import type { Portfolio } from "../../server/schemas/money.ts";
 import { TestStable__factory } from "../../types/factories/mocks/TestStable__factory.ts";
+import { payHeldLoan } from "../worlds/heldLoans.ts";
 import { act, numberOf } from "./borrowing.ts";
 import { axeFindings, lookAt } from "./looking.ts";
 import { addYen, changeAnswers, YEN } from "./portfolioStates.ts";
 import { theStage, type Newcomer, type Stage } from "./stage.ts";
 import { clipped, connect, settled } from "./visiting.ts";
 
-// Portfolio with a real loan near its limit, and in the states that the demo does not reach.
+// Portfolio with a real loan, and in the states that the demo does not reach.
 
 describe("the portfolio", function () {
   this.timeout(1_200_000);
@@ -46,8 +47,11 @@ describe("the portfolio", function () {
     ({ page } = investor);
     await page.goto(`/markets/${stage.job.world.deployment.facilities[0]!.markets[0]!.id}`);
     await page.getByRole("textbox", { name: "You pledge" }).fill("10000");
-    await page.getByRole("textbox", { name: "You borrow" }).fill("5500");
+    await page.getByRole("textbox", { name: "You borrow" }).fill("4000");
     await act(page, "Review loan");
+    const { world, provider } = stage.job;
+    const keeper = contractsAt(world.deployment.addresses, world.cast.lender.connect(provider));
+    await payHeldLoan(keeper, world.deployment.facilities[0]!.markets[0]!, investor.account);
     await stage.job.program.follow();
     real = (await (await page.request.get(`/v1/accounts/${investor.account}/portfolio`)).json()) as Portfolio;
   });
@@ -68,7 +72,7 @@ describe("the portfolio", function () {
     );
     expect(figure(/with cash\s+(\S+)/) - figure(/Cash in your wallet\s+([\d,.]+)/)).to.be.closeTo(own, 0.001);
     expect(text).to.match(/10,000 shares \(RB1A\), all pledged/);
-    expect(await tasks(), "a calm loan is no task").to.have.length(1);
+    expect(await tasks(), "a loan is no task").to.have.length(1);
 
     await page.getByRole("button", { name: "Show as a table" }).click();
     const payments = page.getByRole("region", { name: "Coming payments" }).locator("tbody tr");
@@ -91,19 +95,12 @@ describe("the portfolio", function () {
     expect(await tranche.innerText()).to.contain("At ask price");
   });
 
-  it("warns of a loan near its limit, and fits every screen in both languages and schemes", async () => {
+  it("offers the payments of pledged shares only for their loan, and fits every screen in both languages and schemes", async () => {
     const claimableAssets = String(BigInt(real.wealth[0]!.claimableAssets) + 420_000_000n);
-    await changeLoan({ healthWad: "1160000000000000000", incomeAssets: "420000000" }, { claimableAssets });
-    expect(await open()).to.match(
-      /nearing its limit\s+It can be liquidated if your shares' price falls by 13\.7%\..+ by \w+ \d+, 20\d\d .+\s+66\.4% loan to value\s+59%: suggested\s+77%: limit\s+Repay with the payments\s+420\.00 brings it to 5\d\.\d%[^]+420\.00 of it comes from the pledged shares/,
-    );
-    await lookAt(page, "portfolio-loan");
-  });
-
-  it("offers to repay a calm loan with its payments, before it offers to claim them", async () => {
-    await changeLoan({ incomeAssets: "420000000" });
-    await open();
+    await changeLoan({ incomeAssets: "420000000" }, { claimableAssets });
+    expect(await open()).to.match(/420\.00 of payments waits to repay your loan[^]+payments repay it by \w+ 20\d\d/);
     expect(await page.locator(".task button").allInnerTexts()).to.deep.equal(["Repay with the payments", "Claim all"]);
+    await lookAt(page, "portfolio-loan");
   });
 
   it("calls nothing unknown while an answer is on its way", async () => {
@@ -127,15 +124,13 @@ describe("the portfolio", function () {
       portfolio: () => ({
         positions: [position],
         totals: [{ ...real.totals[0], valueAssets: null }],
-        loans: [{ ...real.loans[0], healthWad: null }],
         wealth: [{ ...real.wealth[0], classAssets: null, netAssets: null, netValueAssets: null }],
       }),
       value: ({ classes }) => ({ classes: classes.map((one) => ({ ...one, isUsable: false })) }),
     });
     const text = await open();
-    expect((await tasks()).slice(0, 3)).to.deep.equal([
+    expect((await tasks()).slice(0, 2)).to.deep.equal([
       "Rackbond One: Enforcement",
-      "Your pledged shares have no valid price",
       "Rackbond One · Senior: There is no appraisal",
     ]);
     expect(text).to.match(/behind by 5,000\.00[^]+own\?\s+not known[^]+earned\?\s+not known[^]+next\?\s+not known/);

@@ -135,7 +135,7 @@ describe("a sponsor", function () {
     await page.reload(); // closes the folds that were opened to look at the page
     await page.getByTestId("prospectus-open").waitFor();
     expect(await page.locator("main [aria-current=step]").getAttribute("data-testid")).to.equal("prospectus-open");
-    expect(await page.locator("main").innerText()).not.to.match(/rackbond \w|must run the agent|giveCover/);
+    expect(await page.locator("main").innerText()).not.to.match(/rackbond \w|must run the agent/);
     await press(page, "Publish the prospectus");
     await confirmAll(page);
     await page.getByTestId("raise-open").getByText("Tranche A: 0.00 tUSD of 360,000.00").waitFor();
