@@ -62,7 +62,7 @@ describe("the guide for investors", function () {
     const done = rows.map((row) =>
       ["Product", "Activity"].map((title) => row[titles!.indexOf(title)] as string).join(" "),
     );
-    const inMarket = ["Market Borrowed", "Market Repaid", "Market Lent", "Market Withdrawn"];
+    const inMarket = ["Market Held", "Market PaidOut", "Market Repaid", "Market Lent", "Market Withdrawn"];
     expect(done).to.include.members(["Class Subscribed", "Class Sold", ...inMarket]);
     expect(readFileSync(join(folder, `rackbond-tax-${year}-koinly.csv`), "utf8")).to.match(
       /,10000,tUSD,10000,NULL\d+,/,
