@@ -79,7 +79,7 @@ describe(`${STRANGER_COUNT} lots, sites and hosts of a stranger`, function () {
   };
 
   const measure = async () => {
-    const { deployment, cast, provider } = world;
+    const { deployment, provider } = world;
     await program.follow();
     const nowAt = BigInt((await provider.getBlock("latest"))!.timestamp);
     const keeper = startKeeper(contracts, deployment, { isDryRun: true, isWarden: true });
