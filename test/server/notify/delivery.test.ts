@@ -192,7 +192,7 @@ describe("notify: delivery", () => {
   it("reads settings and a state file that name subjects and roles of earlier versions", async () => {
     const subjects = ["RedemptionReady", "LoanLiquidated", "CoverExpiring", "NodeMissing"];
     const recipients = [webhook({ subjects, except: ["vaultSuspended", "LossHearing"] })];
-    expect(settingsOf({ roles: ["insurer", "rater"] }).watched!.roles).to.deep.equal(["rater"]);
+    expect(settingsOf({ roles: ["insurer", "rater"] }).watched.roles).to.deep.equal(["rater"]);
     const [recipient] = settingsOf({ recipients }).recipients;
     expect([...recipient!.subjects]).to.deep.equal(["NodeMissing", "Unwatched"]);
     const open = [{ ...notice("redemption"), subject: "RedemptionReady", source: "vault", toldMs: 0 }];

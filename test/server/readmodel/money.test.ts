@@ -432,12 +432,11 @@ describe("read model of money", () => {
       expect(await claimAll(seller, portfolio).catch(String)).to.include("Invest_NothingToClaim");
     });
 
-    it("gets the rest if a market refuses, and says so", async () => {
+    it("leaves the income of shares that secure a debt in the market", async () => {
       const portfolio = await portfolioOf(buyer);
-      const { warnings, gotAssets } = await claimAll(buyer, portfolio);
-      expect(gotAssets).to.equal(portfolio.positions[0]!.claimableAssets);
-      expect(warnings![0]!.en).to.include("RB1A in collateral");
-      expect(await claimAll(buyer, portfolio).catch(String)).to.match(/InDebt/);
+      expect(portfolio.loans[0]!.incomeAssets).to.not.equal("0");
+      expect((await claimAll(buyer, portfolio)).gotAssets).to.equal(portfolio.positions[0]!.claimableAssets);
+      expect(await claimAll(buyer, portfolio).catch(String)).to.include("Invest_NothingToClaim");
     });
   });
 });
