@@ -27,8 +27,8 @@ const WORDS = {
     ja: "それまでは、この持分を担保に借り入れることはできません。先に、保有者が案件のスポンサー、GPU事業者、リース先から独立していることを確認してください。",
   },
   insiders: (part: string) => ({
-    en: `The deal's sponsor, operators and lessees hold ${part} of this tranche, and could borrow against a cost that they have overstated. Wait until others hold at least half of it.`,
-    ja: `案件のスポンサー、GPU事業者、リース先がこのトランシェの${part}を保有しており、過大に申告した取得原価をもとに借り入れるおそれがあります。半分以上を第三者が保有するまで待ってください。`,
+    en: `The deal's sponsor, operators and lessees hold ${part} of this tranche, and could borrow against a cost that they have overstated. Wait until they have sold enough.`,
+    ja: `案件のスポンサー、GPU事業者、リース先がこのトランシェの${part}を保有しており、過大に申告した取得原価をもとに借り入れるおそれがあります。十分に売却されるまで待ってください。`,
   }),
 };
 

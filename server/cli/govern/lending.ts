@@ -94,7 +94,11 @@ async function demandSafeMarket(governance: Governance, market: MarketPlace): Pr
       "the facility is not performing; create its market while it is, because the holders of its shares are known only after the raise",
     );
   const insiders = await findInsiderFault(governance, place);
-  if (insiders !== undefined) throw new Failure("Govern_InsidersMarket", insiders.en);
+  if (insiders !== undefined)
+    throw new Failure(
+      "Govern_InsidersMarket",
+      `outside investors must hold at least half of a market's tranche. ${insiders.en}`,
+    );
 }
 
 /** What the signer of a call about lending must know, although the call is allowed. */
