@@ -62,7 +62,7 @@ async function metersBefore(
 }
 
 /** The newest epoch up to this one that was not skipped. It is below `startEpoch` if there is no report. */
-export async function findReportedEpoch(telemetry: Telemetry, epoch: bigint, startEpoch: bigint): Promise<bigint> {
+async function findReportedEpoch(telemetry: Telemetry, epoch: bigint, startEpoch: bigint): Promise<bigint> {
   let reported = epoch;
   while (reported >= startEpoch && (await telemetry.skipped(reported))) reported--;
   return reported;

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ZeroAddress, ZeroHash, id, makeError } from "ethers";
+import { ZeroAddress, ZeroHash, makeError } from "ethers";
 
 import { Postponed, type KeeperAction } from "../../../server/keeper/action.ts";
 import { bondsKeeper } from "../../../server/keeper/bonds.ts";

@@ -197,6 +197,34 @@ describe("the keeper of the lending markets", function () {
       expect([did, waits]).to.deep.equal([["record 3", "record 4", "showAlive", "payOut"], ["TelemetryHalted"]]);
     });
 
+    it("when its GPUs are back, although the hours before were searched in vain", async () => {
+      const keeper = s.start();
+      await s.borrow(s.alice);
+      await s.report(5, (index) => index < 4);
+      expect(await s.turn(keeper, finalAt(4))).to.deep.include({ did: [], waits: ["LotsDown"] });
+      expect((await s.turn(keeper, finalAt(5))).did).to.deep.equal(["record 4", "record 5", "showAlive", "payOut"]);
+    });
+
+    it("in a second market of the same price without another proof", async () => {
+      const [admin, own] = [s.as(s.cast.admin), s.as(s.bob)];
+      const params = { ...s.market, lltv: s.market.lltv - 1n };
+      await send(admin.markets.enableLltv(params.lltv));
+      await send(admin.markets.createMarket(params));
+      const { id } = (await admin.markets.queryFilter(admin.markets.filters.CreateMarket())).at(-1)!.args;
+      await fund(s, s.bob, s.addresses.markets, HOURLY_ASSETS);
+      await send(own.markets.supply(params, HOURLY_ASSETS, 0n, s.bob, "0x"));
+      await send(own.classToken(params.collateralToken).approve(s.addresses.markets, MaxUint256));
+      await send(own.markets.supplyCollateral(params, 10n * HOURLY_ASSETS, s.bob, "0x"));
+      await send(own.markets.borrow(params, HOURLY_ASSETS, 0n, s.bob, s.bob));
+      await s.borrow(s.alice);
+      await s.report(3);
+      const [place] = s.deployment.facilities;
+      const markets = [...place!.markets, { ...params, id, lltv: String(params.lltv) }];
+      const keeper = s.start({}, { ...s.deployment, facilities: [{ ...place!, markets }] });
+      const { did } = await s.turn(keeper, finalAt(3));
+      expect(did).to.deep.equal(["record 2", "record 3", "showAlive", "payOut", "payOut"]);
+    });
+
     it("at once if the debt is repaid", async () => {
       const assets = await s.borrow(s.alice);
       await repay(0n, MaxUint256);
