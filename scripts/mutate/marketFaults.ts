@@ -1,7 +1,7 @@
 import { plant, type PlantedFault } from "./planted.ts";
 import { switchedOn } from "./schemata.ts";
 
-// Faults that the markets' random histories must find (npm run invariants -- --faults).
+// Faults that the markets' random histories must find (npm run invariants -- --market-faults).
 
 /** Its `rule` is one of test/invariants/markets.t.sol. */
 type MarketFault = Omit<PlantedFault, "moves"> & { readonly rule: string };

@@ -38,11 +38,7 @@ describe("the record of the part `contracts`", () => {
   it("covers the contracts, their frozen hashes, and the part's tests with their fixtures", () => {
     const covered = listFrozenInputs();
     const tests = listFrozenPart().filter((file) => file !== SOLIDITY_TESTS);
-    const others = [
-      "contracts/facility/Facility.sol",
-      "test/snapshots/bytecode.txt",
-      "test/contracts/exchangeWorld.ts",
-    ];
+    const others = ["contracts/facility/Facility.sol", "test/snapshots/bytecode.txt", "test/contracts/capitalStage.ts"];
     expect(covered).to.include.members([...tests, ...others]);
     expect(covered.filter((file) => file.endsWith(".t.sol"))).not.to.deep.equal([]);
   });

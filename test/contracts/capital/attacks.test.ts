@@ -201,6 +201,14 @@ describe("Capital, attacked", () => {
   });
 
   describe("bad news", () => {
+    it("shares carry no new loan while the stablecoin blocklists the leases", async () => {
+      const { asset, leases, markets, senior, alice } = w;
+      await asset.setBlacklisted(leases, true);
+      await expect(markets.connect(alice).borrow(senior.params, 1, 0, alice, alice))
+        .to.be.revertedWithCustomError(await w.oracleOf(senior), "ClassPrice_Blocklisted")
+        .withArgs(leases);
+    });
+
     it("a loss goes through the facility's residual, then its classes, in that order", async () => {
       const { valuation, deal1 } = w;
       const worth = async () =>

@@ -1,5 +1,16 @@
 import { expect } from "chai";
-import { deployHeld, ethers, HOLD_SEC, networkHelpers, PAR, pass, payIncome, payOut, usd } from "../marketsWorld.ts";
+import {
+  deployHeld,
+  ethers,
+  HOLD_SEC,
+  networkHelpers,
+  PAR,
+  pass,
+  payIncome,
+  payOut,
+  usd,
+  WAD,
+} from "../marketsWorld.ts";
 
 const { time } = networkHelpers;
 
@@ -103,6 +114,16 @@ describe("Markets: held money", () => {
       await expectRefused(settle(), "Market_Unhealthy", w.borrower, usd(480) + 1n, usd(480));
       await repay(1n);
       await expectPaid(usd(480) + 1n);
+    });
+
+    it("has that limit to the unit for the amounts of a token with 18 decimals too", async () => {
+      await w.loan.mint(w.lender, 10n * WAD);
+      await w.share.mint(w.borrower, 20n * WAD);
+      await w.markets.connect(w.lender).supply(w.params, 10n * WAD, 0, w.lender, "0x");
+      await w.markets.connect(w.borrower).supplyCollateral(w.params, 20n * WAD - usd(1000), w.borrower, "0x");
+      await borrow(6n * WAD + 1n - usd(400));
+      await w.oracle.set(PAR / 2n, true);
+      await expectRefused(payOut(w, w.borrower), "Market_Unhealthy", w.borrower, 6n * WAD + 1n, 6n * WAD);
     });
 
     it("waits during a pause, and without a price", async () => {

@@ -104,11 +104,12 @@ describe("Markets: posted shares", () => {
 
     it("adds shares, debt, income and held money to the successor's, which then all waits anew", async () => {
       await own.supply(w.params, 3, 0, w.borrower, "0x");
+      await payIncome(w, usd(20)); // for the lost wallet alone
       await loseToBorrower();
       await recover();
       expect(await own.heldLoan(w.id, w.holder)).to.deep.equal([usd(500), await time.latest()]);
       expect(await readPosition(w.holder)).to.deep.equal([0n, usd(500_000_000), usd(1500)]);
-      expect(await own.claimableIncome(w.params, w.holder)).to.equal(usd(105));
+      expect(await own.claimableIncome(w.params, w.holder)).to.equal(usd(20 + 105));
       expect(await readPosition(), "a deposit stays").to.deep.equal([3_000_000n, 0n, 0n]);
       expect((await own.heldLoan(w.id, w.borrower)).assets).to.equal(0n);
       expect(await own.claimableIncome(w.params, w.borrower)).to.equal(0n);

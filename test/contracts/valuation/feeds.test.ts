@@ -133,8 +133,8 @@ describe("ClassPrice", () => {
       ] as const) {
         await sequencer.set(answer, startedAt);
         await time.increaseTo(at);
-        for (const call of [price.price(), price.latestRoundData(), price.getRoundData(1)]) {
-          await expect(call)
+        for (const call of [() => price.price(), () => price.latestRoundData(), () => price.getRoundData(1)]) {
+          await expect(call())
             .to.be.revertedWithCustomError(price, "ClassPrice_SequencerDown")
             .withArgs(upSinceAt, 3600n, at);
         }

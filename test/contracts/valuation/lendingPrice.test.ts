@@ -92,6 +92,12 @@ describe("ClassPrice for loans", () => {
       await expect(w.source.price()).to.be.revertedWithCustomError(w.valuation, "Valuation_Stale");
     });
 
+    it("is made for a token that has no known view of a blocklist", async () => {
+      const facility = await ethers.deployContract("MockSeams", [await ethers.deployContract("TestStable")]);
+      await facility.addClass(w.classes[0]!, usd(606));
+      expect(await (await w.deployPrice(0, facility)).loanAsset()).to.equal(await facility.asset());
+    });
+
     it("ends while the token blocklists the facility, but the feed does not", async () => {
       await w.loan.setBlacklisted(w.seams, true);
       await expectRefused(w.source.price(), "ClassPrice_Blocklisted", w.seams);
