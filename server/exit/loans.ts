@@ -1,6 +1,7 @@
 import { claimIncome as incomeClaim, repayFromIncome } from "../actions/lending/income.ts";
 import { movesPlan, type Move } from "../actions/lending/loans.ts";
 import { marketNow, type MarketPlace } from "../actions/lending/marketNow.ts";
+import { findAddingLoss } from "../actions/lending/unbackedLoan.ts";
 import { owedAssets } from "../model/market.ts";
 import { answerOrRefusal } from "../protocol/contracts.ts";
 import { keepDeposit, withdraw } from "./deposits.ts";
@@ -66,9 +67,9 @@ async function hasDebt({ contracts, account }: Holder, { id }: MarketPlace): Pro
 }
 
 async function readDebt(exit: Exit, place: MarketPlace) {
-  const { totals, position } = await marketNow(exit, place, exit.account);
+  const now = await marketNow(exit, place, exit.account);
   const walletAssets = await exit.contracts.classToken(place.params.loanToken).balanceOf(exit.account);
-  return { debtAssets: owedAssets(totals, position.borrowShares), walletAssets };
+  return { now, debtAssets: owedAssets(now.totals, now.position.borrowShares), walletAssets };
 }
 
 async function repayIn(exit: Exit, place: MarketPlace): Promise<void> {
@@ -81,8 +82,15 @@ async function repayIn(exit: Exit, place: MarketPlace): Promise<void> {
   // A wallet that can repay all gets its held money with that, and needs no sign of life.
   const first = await readDebt(exit, place);
   if (first.debtAssets === 0n || first.walletAssets <= first.debtAssets) await settleOwnLoan(exit, place);
-  const { debtAssets, walletAssets } = await readDebt(exit, place);
+  const { now, debtAssets, walletAssets } = await readDebt(exit, place);
   if (debtAssets === 0n) return;
+  const loss = await findAddingLoss(exit, place, now);
+  if (loss !== undefined) {
+    exit.note(
+      `${loss.en} To repay it anyway, run: rackbond invest repay --market ${place.id} --amount all --accept-price`,
+    );
+    return;
+  }
   const token = place.params.loanToken;
   if (walletAssets > debtAssets) {
     const text = `repay your whole loan of ${amount(debtAssets, token, "up")} in ${nameMarket(place)}`;

@@ -147,5 +147,15 @@ describe("a lending market without a keeper", function () {
     expect(await w.cashOf(lender)).to.be.closeTo(BigInt(movedAssets!), USD);
     expect(await run(lender, "invest positions")).to.include("in its wind-up");
     expect(await run(lender, "invest withdraw --amount all", 1)).to.include("Invest_NotCollectable");
+
+    // The shares' value is not known, so their borrower adds nothing unless it says so.
+    await w.give(borrower, 1_000n * USD);
+    const walletAssets = await w.cashOf(borrower);
+    expect(await run(borrower, "exit close --yes", 1)).to.include("--accept-price");
+    for (const line of ["repay --amount 1", "withdraw-collateral --shares 1"])
+      expect(await run(borrower, `invest ${line}`, 1)).to.include("it is not known whether your shares");
+    expect(await w.cashOf(borrower)).to.equal(walletAssets);
+    await run(borrower, "invest repay --amount all --accept-price");
+    expect(await readDebt()).to.equal(0n);
   });
 });

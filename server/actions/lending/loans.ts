@@ -6,7 +6,7 @@ import { stepOf, type ActionContext, type CallStep, type Plan } from "../action.
 import { change, type Text } from "../figures.ts";
 import { demandOpenLending } from "../modules.ts";
 import { demandAllowed } from "../newBusiness.ts";
-import { ticking } from "../risks.ts";
+import { stopping, ticking } from "../risks.ts";
 import { checkTokens } from "../stablecoin/tokenRefusals.ts";
 import { approvalSteps, holdingOf, sharesEffect, walletEffect, type Holding } from "../stablecoin/wallet.ts";
 import { planPrice } from "./lendingPrice.ts";
@@ -16,6 +16,7 @@ import { compareUtilization } from "./marketFigures.ts";
 import { marketNow, type MarketNow, type MarketPlace } from "./marketNow.ts";
 import { demandKnownMarket, MARKETS_NAME } from "./markets.ts";
 import { framingOf, isMined, PAY_OUT } from "./marketSentences.ts";
+import { findAddingLoss } from "./unbackedLoan.ts";
 
 // A borrower's plans in a lending market.
 
@@ -82,6 +83,7 @@ export async function movesPlan(
   demand(steps.length > 0, "Market_ZeroAmount", {});
 
   const loan = borrowed && (await previewLoan(context, market, before, after, cash));
+  const loss = paidAssets > 0n || has("supplyCollateral") ? await findAddingLoss(context, market, before) : undefined;
   const addedAssets = (payOut?.movedAssets ?? 0n) - paidAssets;
   const addedShares = position.collateralShares - last.position.collateralShares;
   const [was, is] = [measureLoan(before.totals, position, state), measureLoan(last.totals, last.position, state)];
@@ -98,7 +100,10 @@ export async function movesPlan(
       ...compareLoans(before, last, state, { cash, shares }),
       ...(was.owedAssets === is.owedAssets ? [] : [compareUtilization(before.totals, last.totals)]),
     ],
-    warnings: isOlder && is.owedAssets > 0n ? warnOfOlder(has("withdrawCollateral")) : (loan?.warnings ?? []),
+    warnings: [
+      ...(loss ? [stopping(loss)] : []),
+      ...(isOlder && is.owedAssets > 0n ? warnOfOlder(has("withdrawCollateral")) : (loan?.warnings ?? [])),
+    ],
     preview: {
       verb: wished.at(-1)!.verb,
       market: market.id,

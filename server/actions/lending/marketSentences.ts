@@ -68,8 +68,8 @@ export function sentencesOf(told: Told): Sentences {
         label: { en: `Pledge ${shares.en}`, ja: `${shares.ja}を担保に差し入れる` },
         about: { en: "They move from your wallet to the market.", ja: "ウォレットから市場に移ります。" },
         leaves: {
-          en: "Your shares are pledged, and nothing was borrowed. Their payments stay yours.",
-          ja: "持分は担保に差し入れられ、借入は行われていません。分配金は引き続き受け取れます。",
+          en: "Your shares are pledged, and nothing was borrowed. Their payments are yours as far as you owe nothing.",
+          ja: "持分は担保に差し入れられ、借入は行われていません。分配金は、債務がない限り受け取れます。",
         },
         done: { en: `You pledged ${shares.en}.`, ja: `${shares.ja}を担保に差し入れました。` },
       };

@@ -1,3 +1,4 @@
+import { readMarketPrices, type MarketPrices } from "../../actions/lending/marketPrices.ts";
 import { isError } from "ethers";
 
 import {
@@ -24,7 +25,6 @@ import {
 import type { Liquidation, Market, MarketPoint, Position } from "../../schemas/markets.ts";
 import { minus, sum } from "../../protocol/bigints.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
-import { readMarketPrices, type MarketPrices } from "../../protocol/financing/marketPrices.ts";
 import { BPS, RAY, WAD, YEAR_SEC } from "../../protocol/units.ts";
 import type { PageAfter, PageBefore } from "../pages.ts";
 import { contractTotals, findIncome, type MarketBook, type PositionBook } from "./books.ts";
@@ -75,7 +75,7 @@ export async function marketNow(contracts: Contracts, book: MarketBook, nowAt: b
   const [rate, rateAtTargetRay, prices, aliveAt, isWindingUp, perShareRay] = await Promise.all([
     answerOrNull(model.borrowRate.staticCall(asked, contractTotals(book), { from: markets })),
     adaptive === undefined ? null : answerOrNull(adaptive.rateAtTargetPerSecondRay(book.id)),
-    readMarketPrices(contracts, params.oracle),
+    readMarketPrices(contracts, params),
     // One market whose source lacks these views must not take the others' answers with it.
     book.isOlder ? 0n : answerOr(contracts.classPrice(params.oracle).aliveAt(), 0n),
     !book.isOlder && answerOr(contracts.markets.isWindingUp(params), book.hasCollected),

@@ -1,8 +1,9 @@
 import { isError } from "ethers";
 
-import { explainRevert, type Contracts } from "../contracts.ts";
-import { FACILITY_STATES } from "../deal.ts";
-import { WAD } from "../units.ts";
+import type { Contracts } from "../../protocol/contracts.ts";
+import { FACILITY_STATES } from "../../protocol/deal.ts";
+import { WAD } from "../../protocol/units.ts";
+import { readTokenStatus } from "../stablecoin/tokenStatus.ts";
 
 // What the price source of a lending market says about its shares. Prices have a market's scale.
 
@@ -11,11 +12,14 @@ export interface MarketPrices {
   readonly price: bigint | null;
   /** The value of a share: its exit price, and 0 after the facility's close. Null if it is not known. */
   readonly sharePrice: bigint | null;
-  /** The account whose blocklisting is the cause of the missing prices. */
+  /** The facility or the leases, if there is no price and the token blocklists it. */
   readonly blocklistedAccount: string | undefined;
 }
 
-export async function readMarketPrices(contracts: Contracts, oracle: string): Promise<MarketPrices> {
+export async function readMarketPrices(
+  contracts: Contracts,
+  { oracle, loanToken }: { readonly oracle: string; readonly loanToken: string },
+): Promise<MarketPrices> {
   const source = contracts.classPrice(oracle);
   const [answer, address, classIndex] = await Promise.all([
     askSource(source.price()),
@@ -23,9 +27,9 @@ export async function readMarketPrices(contracts: Contracts, oracle: string): Pr
     askSource(source.classIndex()),
   ]);
   const price = answer === 0n ? null : answer;
-  const blocklistedAccount = answer === null ? await findBlocklisting(contracts, oracle) : undefined;
-  if (address === null || classIndex === null) return { price, sharePrice: price, blocklistedAccount };
-  const [state, exitWad] = await Promise.all([
+  if (address === null || classIndex === null) return { price, sharePrice: price, blocklistedAccount: undefined };
+  const [blocklistedAccount, state, exitWad] = await Promise.all([
+    price === null ? findBlocklisting(contracts, loanToken, address) : undefined,
     askSource(contracts.facility(address).state()),
     // The price of an older market is the exit price.
     contracts.released === undefined ? askSource(contracts.valuation.exitPriceWad(address, classIndex)) : undefined,
@@ -37,16 +41,10 @@ export async function readMarketPrices(contracts: Contracts, oracle: string): Pr
   return { price, sharePrice: isKnown ? exitWad * WAD : null, blocklistedAccount };
 }
 
-/** The account whose blocklisting leaves a price source without a price; undefined if that is not so. */
-export async function findBlocklisting({ classPrice }: Contracts, oracle: string): Promise<string | undefined> {
-  try {
-    await classPrice(oracle).price();
-    return undefined;
-  } catch (error) {
-    if (!isError(error, "CALL_EXCEPTION") && !isError(error, "BAD_DATA")) throw error;
-    const refusal = explainRevert(error);
-    return refusal?.code === "ClassPrice_Blocklisted" ? String(refusal.facts["account"]) : undefined;
-  }
+/** The facility or the leases, if the token blocklists it. A price source asks that only while its facility performs. */
+async function findBlocklisting({ leases }: Contracts, token: string, facility: string): Promise<string | undefined> {
+  const { blocklisted } = await readTokenStatus(leases.runner!.provider!, token, [facility, await leases.getAddress()]);
+  return blocklisted?.[0];
 }
 
 /** An answer, or null if the call reverts. Anyone could open an older market with any source, which may answer nonsense. */
