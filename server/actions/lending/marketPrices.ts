@@ -3,7 +3,7 @@ import { isError } from "ethers";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { FACILITY_STATES } from "../../protocol/deal.ts";
 import { WAD } from "../../protocol/units.ts";
-import { readTokenStatus } from "../stablecoin/tokenStatus.ts";
+import { readTokenStatus, type TokenReader } from "../stablecoin/tokenStatus.ts";
 
 // What the price source of a lending market says about its shares. Prices have a market's scale.
 
@@ -43,7 +43,9 @@ export async function readMarketPrices(
 
 /** The facility or the leases, if the token blocklists it. A price source asks that only while its facility performs. */
 async function findBlocklisting({ leases }: Contracts, token: string, facility: string): Promise<string | undefined> {
-  const { blocklisted } = await readTokenStatus(leases.runner!.provider!, token, [facility, await leases.getAddress()]);
+  // The read model's contracts are bound to a block, and have no provider.
+  const reader: TokenReader = { call: (call) => leases.runner!.call!(call) };
+  const { blocklisted } = await readTokenStatus(reader, token, [facility, await leases.getAddress()]);
   return blocklisted?.[0];
 }
 
