@@ -68,7 +68,7 @@ describe("a deposit and a loan, from start to end", function () {
   it("deposits, and sees the term and both losses", async () => {
     await show("You earn a year", "/market?tab=lend");
     await fill("You lend", String(DEPOSIT));
-    expect(await show("When your money comes back")).to.match(
+    expect(await show("When the lent money comes back")).to.match(
       /defaults today\s+−?\d[^]+prices halve\s+−?\d[^]+This is a term investment/,
     );
     expect(await act("Review deposit")).to.match(/You could withdraw now[^]+You lent 5,000/);
@@ -126,7 +126,7 @@ describe("a deposit and a loan, from start to end", function () {
     // While the demo's time races, its keeper has one turn a day.
     expect((await paid!.getBlock()).timestamp - promisedAt).to.be.within(0, 25 * HOUR_SEC);
     expect(start.cash - (await readCash())).to.equal(BigInt(DEPOSIT - LOAN) * UNIT);
-    expect(await show("Repaid by the payments in", "/market")).to.not.contain("Held money");
+    expect(await show("Expected to be repaid in", "/market")).to.not.contain("Held money");
   });
 
   it("sees a payment date lower the debt, as the form had said", async () => {
@@ -135,7 +135,7 @@ describe("a deposit and a loan, from start to end", function () {
     const paymentCount = stage.job.paymentCount();
     while (stage.job.paymentCount() === paymentCount) await stage.job.passInBulk(Infinity);
     await stage.job.passInBulk(Infinity);
-    await show("Repaid by the payments in", "/market?tab=repay");
+    await show("Expected to be repaid in", "/market?tab=repay");
     expect(promisedDebt).to.be.below(before - 100);
     // The rate moves with the other loans. A point more for a month costs 2.50.
     expect(await readDebt()).to.be.closeTo(promisedDebt, 5);

@@ -36,7 +36,7 @@ export async function checkLendingStates(page: Page, id: string, look?: (state: 
     await field("You repay").fill("1");
     expect(await isOffered("Review repayment"), state).to.equal(true);
   }
-  expect(await page.innerText("main")).to.match(/Repaid by the payments in\s+not known/);
+  expect(await page.innerText("main")).to.match(/Expected to be repaid in\s+not known/);
 
   await page.unrouteAll({ behavior: "ignoreErrors" });
   await page.route(/\/v1\/leases\?payee=/, async (route) => {

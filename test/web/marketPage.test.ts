@@ -70,15 +70,15 @@ describe("a lending market's page", function () {
 
     it("has the month in which the payments have repaid the loan, and the debt's course", () => {
       expect(read())
-        .to.contain("| Repaid by the payments in | May 2027 |")
+        .to.contain("| Expected to be repaid in | May 2027 |")
         .and.contain("| Jan 31, 2027 | 100.00 | 0.00 | 300.00 |")
         .and.not.contain("Held money");
     });
 
     it("promises no month without a forecast, or if the shares are worth less than the debt", () => {
-      expect(read({}, {}, UNKNOWN)).to.contain("| Repaid by the payments in | not known |");
+      expect(read({}, {}, UNKNOWN)).to.contain("| Expected to be repaid in | not known |");
       expect(read({}, { sharePriceScaled: String(PRICE_SCALE / 4n) }))
-        .to.contain("| Repaid by the payments in | Not in full |")
+        .to.contain("| Expected to be repaid in | Not in full |")
         .and.match(/150\.00\s*would be left/);
     });
 

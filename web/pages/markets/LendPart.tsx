@@ -108,6 +108,8 @@ export function LendPart({ market, own, tabs, formatter, isAlarmed }: PartProps 
       </Caution>
     </>
   );
+  // A deposit that could leave today is shown the term of all loans, because others can take the cash first.
+  const isTied = isWindingUp || Boolean(outlook?.dates.length);
   const hasNoDeposit = own !== undefined && position.supplyShares === 0n;
   return (
     <>
@@ -131,7 +133,7 @@ export function LendPart({ market, own, tabs, formatter, isAlarmed }: PartProps 
       </LoanCard>
       {hasTerms && (
         <div className="loan-behind">
-          <ReturnsSection outlook={outlook} whose={whose} formatter={formatter} />
+          <ReturnsSection outlook={isTied ? outlook : all} whose={isTied ? whose : "all"} formatter={formatter} />
           <BehindSection market={market} formatter={formatter} title={words.behind} />
         </div>
       )}

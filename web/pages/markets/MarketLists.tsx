@@ -55,7 +55,7 @@ function positionColumns(formatter: MarketFormatter): Column<Position>[] {
       cell: ({ account, positionIndex }) =>
         account === null ? <span>{words.unnamed(positionIndex + 1)}</span> : <AddressText value={account} />,
     },
-    amount(words.worth, "supplyAssets", formatter.cash),
+    amount(words.deposit, "supplyAssets", formatter.cash),
     amount(words.collateral, "collateralShares", formatter.shares),
     amount(words.debt, "borrowAssets", formatter.cash),
   ];

@@ -38,7 +38,7 @@ export const loanWords = inBoth({
     },
     buy: "Buy shares",
     noShares: "You hold none of these shares. A loan needs them as its pledge.",
-    borrowNote: "The money does not come at once. Your wallet asks up to 3 times.",
+    borrowNote: "The money is held at first. Up to 3 wallet prompts.",
     repayNote: "Repaying early costs nothing extra.",
 
     loanToValue: "Loan to value",
@@ -50,7 +50,7 @@ export const loanWords = inBoth({
     isHeld: (amount: string) => `${amount} of your loan is held.`,
     expectedAt: (time: string) => `It can be paid out from ${time}.`,
     pledgedShares: "Pledged shares",
-    repaidBy: "Repaid by the payments in",
+    repaidBy: "Expected to be repaid in",
     never: "Not in full",
     limitOf: (part: string) => `limit ${part}`,
     debtAfter: "Debt afterwards",
@@ -110,7 +110,8 @@ export const loanWords = inBoth({
     later: "Month by month",
     repaysItself: "The shares' payments repay the loan",
     endUnknown: "When the shares' payments will have repaid the loan is not known",
-    ends: (interest: string) => `The shares' payments have repaid the loan, with ${interest} of interest`,
+    ends: (interest: string) =>
+      `If the rent is paid, the shares' payments will have repaid the loan, with ${interest} of interest`,
     seeLoan: "See your loan",
   },
   ja: {
@@ -143,7 +144,7 @@ export const loanWords = inBoth({
     reviews: { loan: "借入内容の確認", pledge: "差入内容の確認", repay: "返済内容の確認", takeBack: "引出内容の確認" },
     buy: "持分の購入",
     noShares: "この持分を保有していません。借入には担保となる持分が必要です。",
-    borrowNote: "借入金はすぐには入金されません。ウォレットでの承認は最大3回です。",
+    borrowNote: "借入金はいったん留保されます。承認は最大3回です。",
     repayNote: "繰上返済の手数料はありません。",
 
     loanToValue: "LTV（借入比率）",
@@ -215,7 +216,7 @@ export const loanWords = inBoth({
     later: "分配日ごと",
     repaysItself: "持分の分配金が返済に充てられます",
     endUnknown: "分配金による完済の時期は不明です",
-    ends: (interest) => `持分の分配金で完済する見込みです（利息${interest}）`,
+    ends: (interest) => `賃料を回収すれば、持分の分配金で完済する見込みです（利息${interest}）`,
     seeLoan: "借入の状況を見る",
   },
 });
