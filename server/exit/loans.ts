@@ -9,9 +9,9 @@ import { nameMarket, settleOwnLoan } from "./lending.ts";
 import { marketsOf, type Choice } from "./places.ts";
 import { attemptPlan, type Exit, type Holder } from "./steps.ts";
 
-// None of these steps needs a price once the debt is repaid, so they work without oracles.
+// None of these calls needs a price, so they work without oracles.
 
-/** Repays the account's loans: from the income of their collateral, then from its money as far as that goes. */
+/** Repays the account's loans: from the income of their collateral, then from its money. */
 export async function repay(exit: Exit, choice: Choice): Promise<void> {
   for (const place of await marketsOf(exit, choice)) await repayIn(exit, place);
 }
@@ -84,10 +84,10 @@ async function repayIn(exit: Exit, place: MarketPlace): Promise<void> {
   if (first.debtAssets === 0n || first.walletAssets <= first.debtAssets) await settleOwnLoan(exit, place);
   const { now, debtAssets, walletAssets } = await readDebt(exit, place);
   if (debtAssets === 0n) return;
-  const loss = await findAddingLoss(exit, place, now);
+  const loss = exit.acceptsPrice === true ? undefined : await findAddingLoss(exit, place, now);
   if (loss !== undefined) {
     exit.note(
-      `${loss.en} To repay it anyway, run: rackbond invest repay --market ${place.id} --amount all --accept-price`,
+      `${loss.en} To repay the loan in ${nameMarket(place)} anyway, add --accept-price, or tick the box on the exit page`,
     );
     return;
   }
@@ -97,10 +97,14 @@ async function repayIn(exit: Exit, place: MarketPlace): Promise<void> {
     await attemptPlan(exit, text, planMove(exit, place, "repay", "all"));
     return;
   }
+  const orPart = now.state.isOlder
+    ? ""
+    : ", or take a part of the shares back with `rackbond invest withdraw-collateral`";
   exit.note(
-    `The loan in ${nameMarket(place)} is ${amount(debtAssets, token, "up")}, and the account has only ${amount(walletAssets, token)}; add money and try again`,
+    `The loan in ${nameMarket(place)} is ${amount(debtAssets, token, "up")}, and the account has only ${amount(walletAssets, token)}; add money and try again${orPart}`,
   );
-  if (walletAssets === 0n) return;
+  // A part frees no share. It helps only where a loan can be liquidated.
+  if (walletAssets === 0n || !now.state.isOlder) return;
   await attemptPlan(
     exit,
     `repay ${amount(walletAssets, token)} in ${nameMarket(place)}`,

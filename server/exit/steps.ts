@@ -32,6 +32,8 @@ export interface Front {
   readonly offer: (step: Step, effects?: readonly string[]) => Promise<boolean>;
   /** Only for an account without a key: takes a plan whole, because its call cannot wait for its approvals. */
   readonly offerPlan?: (plan: Plan) => void;
+  /** Whether to repay from the wallet although the shares may be worth less than the debt. */
+  readonly acceptsPrice?: boolean | undefined;
   /** Shows what cannot be done now, and why. */
   readonly note: (text: string) => void;
   /** Shows a fact that holds nothing up. */

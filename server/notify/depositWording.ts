@@ -14,6 +14,8 @@ export interface Deposit {
   readonly facility: Facility;
   /** Those that pay the facility, the oldest first. */
   readonly leases: readonly Lease[];
+  /** Overdue rent, or a lot that is down or unattested, leaves the shares without a value. */
+  readonly isInDoubt: boolean;
   readonly isPaused: boolean;
   readonly isWindingUp: boolean;
   readonly collectableAssets: bigint;
@@ -52,7 +54,7 @@ export function listDepositNotices(place: LoanPlace, deposit: Deposit): Notice[]
   ];
 }
 
-function listTroubles({ facility, leases }: Deposit): { key: string; text: string }[] {
+function listTroubles({ facility, leases, isInDoubt }: Deposit): { key: string; text: string }[] {
   // A former lessee's default says nothing about a lot that is let again.
   const defaulted = facility.lotIds
     .flatMap((lotId) => leases.findLast((lease) => lease.lotId === lotId) ?? [])
@@ -67,6 +69,14 @@ function listTroubles({ facility, leases }: Deposit): { key: string; text: strin
       text: `The lessee of lot ${lotId} is in default.`,
     })),
     ...breaches,
+    ...(isInDoubt
+      ? [
+          {
+            key: "doubt",
+            text: "Its shares' value is unknown, because rent is overdue, or a lot is down or lacks evidence or a rating.",
+          },
+        ]
+      : []),
     ...(facility.classes[0]!.missedAt === null
       ? []
       : [{ key: "missed", text: "Its senior tranche has missed interest." }]),

@@ -100,8 +100,9 @@ function checkOlderLoan(
 async function checkDeposit(api: Api, watched: Watched, facility: Facility): Promise<Notice[]> {
   const { contracts, deployment, account, params, place } = watched;
   const { markets } = contracts;
-  const [leases, isPaused, isWindingUp] = await Promise.all([
+  const [leases, price, isPaused, isWindingUp] = await Promise.all([
     api.list<Lease>("v1/leases", "after", { payee: facility.address }),
+    trial(contracts.classPrice(params.oracle).latestRoundData()),
     markets.isBorrowingPaused(place.id),
     !isOlderSystem(deployment.addresses) && markets.isWindingUp(params),
   ]);
@@ -110,5 +111,6 @@ async function checkDeposit(api: Api, watched: Watched, facility: Facility): Pro
     : 0n;
   // A token that refuses the payment leaves nothing to collect for now.
   const collectableAssets = answer instanceof Refusal ? 0n : answer;
-  return listDepositNotices(place, { facility, leases, isPaused, isWindingUp, collectableAssets });
+  const isInDoubt = price instanceof Refusal && price.code === "Valuation_RentInDoubt";
+  return listDepositNotices(place, { facility, leases, isInDoubt, isPaused, isWindingUp, collectableAssets });
 }

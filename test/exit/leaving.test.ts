@@ -77,7 +77,6 @@ describe("leaving with all servers gone", function () {
     await w.reach(at("2026-06-01"));
     expect(await w.exit(w.cast.lender, "close --yes", 1)).to.include("until borrowers repay");
     expect(await w.exit(w.borrower, "repay --yes", 1)).to.include("add money");
-    expect(await w.cashOf(w.borrower)).to.equal(0n);
     await w.give(w.borrower, 10n * USD);
     await w.exit(w.borrower, `close --yes --market ${w.marketId}`);
     await w.exit(w.cast.lender, "close --yes");

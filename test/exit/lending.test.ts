@@ -84,7 +84,11 @@ describe("a lending market without a keeper", function () {
     expect(await run(borrower, "invest repay --amount all", 1)).to.include("Invest_MoneyHeld");
     await w.reach(PAYMENT_AT + 7 * DAY + HOUR);
     await w.give(borrower, USD);
-    expect(await run(borrower, "exit close --yes")).to.include("not paid out in seven days");
+    // An appraisal would find the rent overdue.
+    expect(await run(borrower, "exit close --yes", 1))
+      .to.include("not paid out in seven days")
+      .and.include("--accept-price");
+    await run(borrower, "exit close --yes --accept-price");
     expect([await readHeld(), ...(await readPosition(borrower))]).to.deep.equal([0n, 0n, 0n, 0n]);
     // At 4 % a year, 400 cost about 0.32 in these days.
     expect(await w.cashOf(borrower)).to.be.within(60n * CENT, 75n * CENT);
@@ -102,6 +106,12 @@ describe("a lending market without a keeper", function () {
     await run(borrower, "invest repay --amount all");
     expect([await readHeld(), ...(await readPosition(borrower))]).to.deep.equal([0n, 0n, 0n, 750n * USD]);
     expect(await w.cashOf(borrower), "it has lost the first loan and interest").to.be.closeTo(301n * USD, 2n * CENT);
+  });
+
+  it("a borrower that lacks the money keeps what it has", async () => {
+    const hadAssets = await w.cashOf(borrower);
+    expect(await run(borrower, "exit close --yes", 1)).to.include("invest withdraw-collateral");
+    expect(await w.cashOf(borrower)).to.equal(hadAssets);
   });
 
   it("a depositor runs the payment date, and repays another's loan with its income", async () => {
@@ -153,9 +163,9 @@ describe("a lending market without a keeper", function () {
     const walletAssets = await w.cashOf(borrower);
     expect(await run(borrower, "exit close --yes", 1)).to.include("--accept-price");
     for (const line of ["repay --amount 1", "withdraw-collateral --shares 1"])
-      expect(await run(borrower, `invest ${line}`, 1)).to.include("it is not known whether your shares");
+      expect(await run(borrower, `invest ${line}`, 1)).to.include("it is not known whether they");
     expect(await w.cashOf(borrower)).to.equal(walletAssets);
-    await run(borrower, "invest repay --amount all --accept-price");
+    await run(borrower, "exit repay --yes --accept-price");
     expect(await readDebt()).to.equal(0n);
   });
 });

@@ -124,7 +124,13 @@ async function run(verb: Verb, holder: Holder, chain: Chain): Promise<void> {
   part("steps").replaceChildren();
   try {
     await verb.run(
-      { ...holder, offer: (step, effects) => offer(chain, step, effects), note: showLine, remark: showLine },
+      {
+        ...holder,
+        acceptsPrice: (part("accept") as HTMLInputElement).checked,
+        offer: (step, effects) => offer(chain, step, effects),
+        note: showLine,
+        remark: showLine,
+      },
       chosen(),
     );
     if (part("steps").childElementCount === 0) showLine("There is nothing to do");

@@ -1,8 +1,11 @@
 import { findUnbackedDebt } from "../../model/depositWorth.ts";
 import { owedAssets } from "../../model/market.ts";
+import { trial } from "../../protocol/contracts.ts";
+import { Refusal } from "../../protocol/refusal.ts";
 import type { ActionContext } from "../action.ts";
 import { amount, sentence, type Figure, type Text } from "../figures.ts";
 import { holdingOf } from "../stablecoin/wallet.ts";
+import { tryAppraisal } from "./lendingPrice.ts";
 import type { MarketNow, MarketPlace } from "./marketNow.ts";
 import { readMarketPrices } from "./marketPrices.ts";
 
@@ -11,31 +14,41 @@ import { readMarketPrices } from "./marketPrices.ts";
 const WORDS = {
   short: (unbacked: Figure) =>
     sentence(
-      "Your loan owes {0} more than its shares and their income are worth. Nobody can claim that from you, so money or shares that you add can be lost to the depositors.",
+      "The loan owes {0} more than its shares and their income are worth. Nobody can claim that from you, so money or shares that you add can be lost to the depositors.",
       "借入の債務は、担保の持分とその分配金の価値を{0}上回っています。この超過分が請求されることはないため、追加した資金や持分は貸し手に渡り、戻らないおそれがあります。",
       unbacked,
     ),
   unknown: {
-    en: "The facility is ending, and it is not known whether your shares are still worth their debt. Nobody can claim more than the shares from you, so money or shares that you add can be lost to the depositors.",
-    ja: "案件は終了に向かっており、担保の持分に債務を賄う価値があるかは不明です。担保を超えて請求されることはないため、追加した資金や持分は貸し手に渡り、戻らないおそれがあります。",
+    en: "The shares have no current value, so it is not known whether they are still worth their debt. Nobody can claim more than the shares from you, so money or shares that you add can be lost to the depositors.",
+    ja: "担保の持分に現在の評価額がなく、債務を賄う価値があるかは不明です。担保を超えて請求されることはないため、追加した資金や持分は貸し手に渡り、戻らないおそれがあります。",
   },
 };
 
-/** Why the account could lose what it adds to its loan. A missing value counts only in a wind-up, as outages are common. */
+/**
+ * Why whoever adds to an account's loan could lose that. A fire makes a value unknown long before it makes it low. So an
+ * unknown value counts, unless the facility performs and its appraisal is merely old, as when nobody serves it any more.
+ * An older loan is repaid without a value, because it can be liquidated once there is one again.
+ */
 export async function findAddingLoss(
   context: ActionContext,
   { params }: MarketPlace,
   { totals, position, state }: MarketNow,
+  account = context.account,
 ): Promise<Text | undefined> {
   if (position.borrowShares === 0n) return undefined;
-  const { contracts, account } = context;
+  const { contracts } = context;
   const [{ sharePrice }, incomeAssets] = await Promise.all([
     readMarketPrices(contracts, params),
     contracts.markets.claimableIncome(params, account),
   ]);
   const loan = { ...position, owedAssets: owedAssets(totals, position.borrowShares), incomeAssets };
   const unbackedAssets = findUnbackedDebt([loan], sharePrice);
-  if (unbackedAssets === null) return state.isWindingUp ? WORDS.unknown : undefined;
+  if (unbackedAssets === null) {
+    if (state.isOlder) return undefined;
+    const price = await trial(contracts.classPrice(params.oracle).price());
+    const isOld = price instanceof Refusal && price.code === "Valuation_Stale";
+    return isOld && (await tryAppraisal(context, params.oracle)).price !== null ? undefined : WORDS.unknown;
+  }
   return unbackedAssets === 0n
     ? undefined
     : WORDS.short(amount(unbackedAssets, await holdingOf(context, params.loanToken)));

@@ -132,7 +132,7 @@ export const KNOWN_ISSUES: readonly KnownIssue[] = [
     "リースのコントラクトがブロックリストに載ると支払う意思があっても担保権が実行されます",
   ),
   medium(38, ["lending"], "The first depositor to withdraw escapes a loss", "先に引き出した貸し手は損失を免れます"),
-  medium(39, ["lending"], "A deposit just after a fire pays par", "火災の直後の預入も額面で受け付けられます"),
+  medium(39, ["lending"], "A deposit pays par for troubled loans", "貸付に問題があっても預入は額面で受け付けられます"),
   medium(
     40,
     ["lending"],

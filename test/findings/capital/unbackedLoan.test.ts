@@ -52,10 +52,12 @@ async function openLoan() {
 describe("a loan that its shares do not back", function () {
   this.timeout(400_000);
 
-  it("gets no money or shares from its borrower after a fire, as it did before", async () => {
+  it("gets no money or shares from its borrower after a fire", async () => {
     const { w, m, lent, exit, notes, listStops } = await openLoan();
     expect(await listStops()).to.deep.equal([undefined, undefined, undefined]);
     Object.assign(w.facts, { offAt: await w.time.latest(), isPaying: false });
+    await w.passDark(9);
+    for (const stop of await listStops()) expect(stop).to.contain("it is not known");
     await m.sweep();
     await w.sell(1n);
     for (const stop of await listStops()) expect(stop).to.contain("more than its shares and their income are worth");

@@ -61,7 +61,7 @@ describe("the limits of a borrower's preview", () => {
     check(
       "always lets a borrower leave",
       { ...moving(["repay", 5n]), ...unknown, ...closed, "price.price": LACKING },
-      "approve(markets 5), repay(5 0 me)",
+      "approve(markets 5), repay(5 0 me), far price",
     );
     check("asks for no consent at the limit", moving(["borrow", 9_000n * USD]), "borrow(9000000000 0 me me)");
     check("refuses a loan above it", moving(["borrow", 9_000n * USD + 1n]), "Market_Unhealthy");
@@ -199,7 +199,7 @@ describe("the limits of a borrower's preview", () => {
     check(
       "approves their part of the debt and its margin, without a price",
       { ...quarter, "price.price": LACKING },
-      `approve(markets 250250001), ${WITH_DEBT}`,
+      `approve(markets 250250001), ${WITH_DEBT}, far price`,
     );
     checkPreview("movedAssets", "sweptAssets", "owedAfterAssets")(
       "pays their part of what the income leaves",

@@ -161,6 +161,11 @@ describe("the limits of a preview for shares", () => {
     check("refuses any other account than its successor", { "senior.successorOf": at("other") }, "Invest_NotSuccessor");
     check("takes over collateral", position({ collateralShares: 1n }), "recover(lost), asks");
     check("warns of its debt", position({ collateralShares: 1n, borrowShares: 1n }), "recover(lost), debt, asks");
+    check(
+      "stops before a debt above its shares' value joins the successor's own collateral",
+      { ...position({ collateralShares: 1n, borrowShares: 10n ** 12n }), "price.price": 1n },
+      "recover(lost), debt, far price, asks",
+    );
     check("takes over income without collateral", { "markets.claimableIncome": 1n }, "recover(lost), income, asks");
     check(
       "takes over held money without collateral",

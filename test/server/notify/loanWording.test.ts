@@ -52,6 +52,7 @@ describe("notify: what a depositor is told", () => {
     listDepositNotices(PLACE, {
       facility: facility as unknown as Facility,
       leases: [],
+      isInDoubt: false,
       isPaused: false,
       isWindingUp: false,
       collectableAssets: 0n,
@@ -63,6 +64,9 @@ describe("notify: what a depositor is told", () => {
     expect(tell({ leases: [lease("1", true)] }).map(({ severity }) => severity)).to.deep.equal(["critical"]);
     expect(tell({ leases: [lease("1", true), lease("2", false)] })).to.deep.equal([]);
   });
+
+  it("is a value in doubt, which a fire causes weeks before a breach", () =>
+    expect(tell({ isInDoubt: true }).map(({ severity }) => severity)).to.deep.equal(["critical"]));
 
   it("is not repeated in a wind-up, and does not advise a withdrawal then", () => {
     const notices = tell({ leases: [lease("1", true)], isWindingUp: true });
