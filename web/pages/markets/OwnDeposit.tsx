@@ -23,7 +23,7 @@ export function OwnDeposit({ market, own: { position }, formatter }: OwnProps) {
         <Figures perRow={4}>
           <Figure label={words.collected}>{cash(position.collectedAssets)}</Figure>
           <Figure label={words.collectable}>{cash(cashAssets)}</Figure>
-          <Figure label={words.expected} note={words.expectedNote}>
+          <Figure label={words.expected} note={outlook ? words.expectedNote : undefined}>
             {outlook ? cash(outlook.expectedAssets) : unknown}
           </Figure>
         </Figures>

@@ -19,7 +19,7 @@ export const lendWords = inBoth({
     inDownturn: LOSS_WORDS.Downturn.en,
     withLoans: (loss: string) => `with today's loans; ${loss} on a loan at the limit`,
     todaysLoans: "with today's loans",
-    mayLoseAll: "You can lose all that you lend",
+    mayLoseAll: "All that is lent out can be lost",
     isTerm: "This is a term investment.",
     shared:
       "Money that is lent out comes back only as the loans are repaid, and can be borrowed again, at worst until the tranche ends. No share is sold to repay you, you share the losses of earlier loans, and other lenders may withdraw first.",
@@ -67,7 +67,7 @@ export const lendWords = inBoth({
     inDownturn: LOSS_WORDS.Downturn.ja,
     withLoans: (loss) => `現在の貸付の場合。上限いっぱいの貸付では${loss}`,
     todaysLoans: "現在の貸付の場合",
-    mayLoseAll: "全額を失うおそれがあります",
+    mayLoseAll: "貸し出されている資金の全額を失うおそれがあります",
     isTerm: "満期まで資金が拘束されうる投資です。",
     shared:
       "貸し出された資金は返済に応じてのみ戻り、再び借り入れられることもあるため、最長でトランシェの終了まで引き出せません。返済のために持分が売却されることはありません。既存の貸付の損失も分担し、他の貸し手が先に引き出すこともあります。",
