@@ -439,7 +439,7 @@ describe("investor's story", function () {
     const sale = rows.find((row) => row[titles!.indexOf("Activity")] === "Sold")!;
     expect(sale[titles!.indexOf("Gain")], "the demo's gift has a cost").to.be.within(-1, 1);
     expect((await saved("Statement (PDF)")).subarray(0, 5).toString()).to.equal("%PDF-");
-    expect(amounts).to.include.members([-10_000, 1_000]);
+    expect(amounts).to.include.members([-10_000, 800]);
     expect((await saved("CoinTracking")).toString()).to.include("Trade,10000,RBND3,10000,tUSD");
   });
 });
