@@ -70,7 +70,10 @@ async function keepsCreationToRisk({ deployment, provider }: Governance, manager
 export async function demandSafeLending(governance: Governance, call: OfficeCall): Promise<void> {
   const meant = lendingCallOf(governance, call);
   if (meant === undefined || meant.kind === "delisting" || isOlderSystem(governance.deployment.addresses)) return;
-  if (meant.kind === "market") return await demandSafeMarket(governance, meant.market);
+  if (meant.kind === "market") {
+    await demandSafeMarket(governance, meant.market);
+    return;
+  }
   const isKept =
     meant.kind === "role" ? meant.roleId === ROLES.RISK.roleId : await keepsCreationToRisk(governance, meant.manager);
   if (!isKept)
