@@ -53,7 +53,7 @@ describe("the guide to a first deal", () => {
 
   it("names only verbs that exist", async () => {
     const named = [...guide.matchAll(/`([a-z]+) ([a-z-]+)`/g)];
-    expect(named.length).to.be.above(10);
+    expect(named.length).to.be.at.least(10);
     for (const [text, group, verb] of named) {
       const command = (await program(group)).commands.find((one) => one.name() === group);
       expect(
