@@ -3,7 +3,7 @@ import { capitalFixture } from "../../contracts/capitalFixture.ts";
 import { DAY, R, UNIT } from "../../contracts/capitalStage.ts";
 
 // A rated lessee signs ten times the market rent for a lot of 500,000, and pays nothing. After the one-day hold, and
-// before any rent is due, an accomplice could borrow more on the residual class than the lots would ever fetch.
+// before any rent is due, the residual class could be valued at more than the lots would ever fetch.
 
 describe("Findings: a rent that nobody pays", () => {
   it("a lease lifts a lot's exit value at most to what its hardware cost until rent is paid", async () => {
@@ -22,11 +22,10 @@ describe("Findings: a rent that nobody pays", () => {
     await networkHelpers.time.increase(DAY);
     await w.fixYesterday(200);
     await w.appraise();
-    const price = await (await w.oracleOf(w.residual)).price(); // usable
+    const priceWad = await valuation.classPriceWad(deal1.facility, R); // usable
     const after = await valuation.facilityValue(deal1.facility);
-    const most = await w.mostOf(w.residual, w.dave.address);
     const lifted = after.exitAssets - before.exitAssets;
     const { exitAssets } = await valuation.classValue(deal1.facility, R);
-    expect(lifted, `price ${price}, residual ${exitAssets}, Dave may borrow ${most}`).to.be.at.most(500_000n * UNIT);
+    expect(lifted, `price ${priceWad}, residual ${exitAssets}`).to.be.at.most(500_000n * UNIT);
   });
 });

@@ -26,7 +26,7 @@ import {
   type DeployStage,
 } from "../../worlds/deploying.ts";
 
-const [STEP_COUNT, CONTRACT_COUNT] = [57, 46];
+const [STEP_COUNT, CONTRACT_COUNT] = [55, 45];
 /** A contract that returns 5 to every call, as a token with five decimals does. */
 const RETURNS_FIVE = "0x600560005260206000f3";
 

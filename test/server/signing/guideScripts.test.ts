@@ -136,7 +136,6 @@ describe("a guide's script with a true portal", function () {
     s.write("network/deployment.json", s.deployment);
     await runEach(/^govern send /, admin, () => ({ FILE: "call.json" }));
     await send(s.as(admin).authority.grantRole(AUTHORITY_ROLES.indexOf("lister"), s.bob, 3600));
-    await runEach(/^govern propose /, s.bob);
     const [, PROPOSAL] = /"id":"(\w+)"/.exec(await s.done(s.bob, `govern propose ${call} --json`))!;
     await s.reach(hour(24));
     await runEach(/^govern execute /, s.bob, () => ({ PROPOSAL }));
