@@ -304,7 +304,7 @@ const sampleDeployment: PublicDeployment = {
   startBlock: 1,
   addresses: Object.fromEntries(
     Object.keys(PublicDeploymentSchema.properties.addresses.properties)
-      .filter((name) => name !== "vault")
+      .filter((name) => name !== "vault" && name !== "leverage")
       .map((name) => [name, ADDRESS]),
   ) as unknown as PublicDeployment["addresses"],
   facilities: [],
