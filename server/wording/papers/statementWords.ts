@@ -14,7 +14,7 @@ const ENGLISH = {
   loanPlace: "Market's id or facility's address",
   loanAssets: "Amount",
   loanKinds: {
-    Lent: "Claim on a market, before losses",
+    Lent: "Lent, before losses",
     WindingUp: "In a wind-up, at cost",
     Held: "Held by a market",
     Borrowed: "Owed to a market",
@@ -85,7 +85,7 @@ export const STATEMENT_WORDS: Record<"en" | "ja", typeof ENGLISH> = {
     loanPlace: "市場のIDまたは案件のアドレス",
     loanAssets: "金額",
     loanKinds: {
-      Lent: "市場への貸出債権（損失控除前）",
+      Lent: "貸出（損失控除前）",
       WindingUp: "終了手続中の貸出（原価）",
       Held: "留保中の借入金",
       Borrowed: "市場からの借入",

@@ -131,7 +131,7 @@ describe("an account with a loan and a deposit", function () {
     expect(Math.abs(Number(printed) - Number(netAssets + cashAssets) / 1e6) <= 0.04, printed).to.equal(true); // each part is cut to cents
     expect(await statement(this, 2026))
       .to.include(`Net value ${exactText(netAssets + cashAssets, 6)}`)
-      .and.include(`Claim on a market, before losses RB1A ${market().id} tUSD ${exactText(lent, 6)}`)
+      .and.include(`Lent, before losses RB1A ${market().id} tUSD ${exactText(lent, 6)}`)
       .and.include(`Owed to a market RB1A ${market().id} tUSD ${exactText(-owed, 6)}`);
   });
 
@@ -179,7 +179,7 @@ describe("an account with a loan and a deposit", function () {
       Math.round(Number(new RegExp(`${kind} RB1A \\S+ tUSD (\\S+)`).exec(text)![1]) * 1e6);
     const slack = Math.ceil(Number(closing.owed - earlier.owed) / 50);
     expect(-printed("Owed to a market")).to.be.closeTo(Number(closing.owed), slack);
-    expect(printed("Claim on a market, before losses")).to.be.closeTo(Number(closing.lent), slack + 1);
+    expect(printed("Lent, before losses")).to.be.closeTo(Number(closing.lent), slack + 1);
     expect(text).to.not.include("Net value");
     expect(await statement(this, 2027)).to.not.include("Owed to a market");
   });
