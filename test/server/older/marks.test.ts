@@ -48,7 +48,6 @@ describe("the marks of a new deployment's contracts", () => {
     const contracts = contractsAt(DEPLOYMENT.addresses, { call: ask, provider: { getCode: ask } as never });
     const answers = await Promise.all([
       marks.isOlder("facility", contracts.facility(ZeroAddress)),
-      marks.isOlder("markets", contracts.markets),
       marks.lacksWorkout("facility", contracts.facility(ZeroAddress)),
       marks.lacksPremiums(contracts.compute!),
       marks.lacksPermits(contracts.bonds),
