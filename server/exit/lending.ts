@@ -3,6 +3,7 @@ import { isWindUpDue, settleLoans, sweepLoans } from "../actions/due/loans.ts";
 import { findBorrowers } from "../actions/lending/borrowers.ts";
 import type { MarketPlace } from "../actions/lending/marketNow.ts";
 import { lotsOf } from "../actions/pledged.ts";
+import { messageOf } from "../base/failure.ts";
 import { HOLD_SEC } from "../model/market.ts";
 import { missingHistoryIn } from "../protocol/history.ts";
 import { readInPages } from "../protocol/pages.ts";
@@ -34,8 +35,8 @@ export async function sweepMarket(exit: Exit, place: MarketPlace) {
   const debtShares = await readDebt();
   if (released !== undefined || debtShares === 0n) return { isLowered: false, isLasting: false };
   const borrowers = await findBorrowers(exit, place.id).catch((error: unknown) => {
-    const reason = missingHistoryIn(error);
-    if (reason === undefined) throw error;
+    // Neither a withdrawal nor a collection needs them.
+    const reason = missingHistoryIn(error) ?? messageOf(error);
     exit.note(`Cannot find the borrowers of ${nameMarket(place)}, because ${reason}`);
     return [];
   });

@@ -84,7 +84,6 @@ describe("a lending market without a keeper", function () {
     expect(await run(borrower, "invest repay --amount all", 1)).to.include("Invest_MoneyHeld");
     await w.reach(PAYMENT_AT + 7 * DAY + HOUR);
     await w.give(borrower, USD);
-    // An appraisal would find the rent overdue.
     expect(await run(borrower, "exit close --yes", 1))
       .to.include("not paid out in seven days")
       .and.include("--accept-price");

@@ -1,7 +1,6 @@
 import { findDepositClaim } from "../../model/depositWorth.ts";
 import { effectOf, findDepositCash, utilizationWad, type MarketAmount, type MarketEffect } from "../../model/market.ts";
 import { projectDeposit } from "../../model/marketOutlook.ts";
-import { MissingHistory } from "../../protocol/history.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { demandNewBusiness } from "../../protocol/released.ts";
 import { stepOf, type ActionContext, type Plan } from "../action.ts";
@@ -87,9 +86,7 @@ export async function planWithdrawal(
   asked: bigint | "all",
 ): Promise<Plan> {
   const { before, cash } = await readDeposit(context, market);
-  const swept = before.state.isWindingUp
-    ? await planLastSweeps(context, market, before).catch(ignoreMissingHistory)
-    : { ...before, steps: [] };
+  const swept = before.state.isWindingUp ? await planLastSweeps(context, market, before) : { ...before, steps: [] };
   if (swept === undefined) return await planCollection(context, market, before, cash, asked);
   // All is withdrawn by shares, so that nothing is left.
   const [assets, shares] = asked === "all" ? [0n, before.position.supplyShares] : [asked, 0n];
@@ -137,10 +134,4 @@ function compareDeposits(before: MarketNow, after: MarketEffect, cash: Holding) 
 
 function previewMove(verb: "supply" | "withdraw", { id }: MarketPlace, { movedAssets, totals }: MarketEffect) {
   return { verb, market: id, movedAssets, utilizationAfterWad: utilizationWad(totals) };
-}
-
-/** A collection needs no events, and pays no less in the end. */
-function ignoreMissingHistory(error: unknown): undefined {
-  if (!(error instanceof MissingHistory)) throw error;
-  return undefined;
 }

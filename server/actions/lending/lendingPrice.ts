@@ -19,25 +19,18 @@ export async function planPrice(
   context: ActionContext,
   { params }: MarketPlace,
 ): Promise<{ price: bigint; steps: CallStep[] }> {
-  const answer = await answerOrRefusal(context.contracts.classPrice(params.oracle).price());
+  const { contracts, provider } = context;
+  const source = contracts.classPrice(params.oracle);
+  const answer = await answerOrRefusal(source.price());
   if (!(answer instanceof Refusal)) return { price: answer, steps: [] };
   if (answer.code !== "Valuation_Stale") throw answer;
-  const { step, price } = await tryAppraisal(context, params.oracle);
-  if (typeof price !== "bigint") throw answer;
-  return { price, steps: [{ ...step, about: WHY }] };
-}
-
-/** A new appraisal, and the price after it. That is null if there would be none, and undefined if no appraisal is possible. */
-export async function tryAppraisal(context: ActionContext, oracle: string) {
-  const { contracts, provider } = context;
-  const source = contracts.classPrice(oracle);
   const facility = await source.facility();
-  const step = await stepOf(
+  const appraisal = await stepOf(
     APPRAISE,
     contracts.valuation.appraise.populateTransaction(facility, await lotsOf(context, facility)),
   );
-  const calls = [step, await source.price.populateTransaction()];
-  const [appraised, price] = (await whatIf(context, await provider.getBlockNumber(), calls)) ?? [];
-  if (typeof appraised !== "string") return { step, price: undefined };
-  return { step, price: typeof price === "string" ? BigInt(price) : null };
+  const calls = [appraisal, await source.price.populateTransaction()];
+  const [, price] = (await whatIf(context, await provider.getBlockNumber(), calls)) ?? [];
+  if (typeof price !== "string") throw answer;
+  return { price: BigInt(price), steps: [{ ...appraisal, about: WHY }] };
 }

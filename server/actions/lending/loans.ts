@@ -8,6 +8,7 @@ import { demandOpenLending } from "../modules.ts";
 import { demandAllowed } from "../newBusiness.ts";
 import { stopping, ticking } from "../risks.ts";
 import { checkTokens } from "../stablecoin/tokenRefusals.ts";
+import { readTokenStatus } from "../stablecoin/tokenStatus.ts";
 import { approvalSteps, holdingOf, sharesEffect, walletEffect, type Holding } from "../stablecoin/wallet.ts";
 import { planPrice } from "./lendingPrice.ts";
 import { demandCash, isWholeRepayment, makeMove, planSweep, type Made, type Move, type Standing } from "./loanMove.ts";
@@ -157,6 +158,8 @@ async function planPayOut(context: ActionContext, { params }: MarketPlace, after
   if (position.heldAssets === 0n || position.borrowShares > 0n || signingDelaySec !== undefined) return undefined;
   const share = contracts.classToken(params.collateralToken);
   if (!(await share.canSend(account)) || (await share.getFrozenTokens(account)) > 0n) return undefined;
+  const { blocklisted = [] } = await readTokenStatus(context.provider, params.loanToken, [account]);
+  if (blocklisted.length > 0) return undefined;
   const call = await stepOf(PAY_OUT.label, contracts.markets.settleLoan.populateTransaction(params, account));
   return { ...settleLoan(totals, position, state), step: { ...call, ...PAY_OUT } };
 }

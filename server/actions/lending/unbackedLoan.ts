@@ -1,11 +1,8 @@
 import { findUnbackedDebt } from "../../model/depositWorth.ts";
 import { owedAssets } from "../../model/market.ts";
-import { trial } from "../../protocol/contracts.ts";
-import { Refusal } from "../../protocol/refusal.ts";
 import type { ActionContext } from "../action.ts";
 import { amount, sentence, type Figure, type Text } from "../figures.ts";
 import { holdingOf } from "../stablecoin/wallet.ts";
-import { tryAppraisal } from "./lendingPrice.ts";
 import type { MarketNow, MarketPlace } from "./marketNow.ts";
 import { readMarketPrices } from "./marketPrices.ts";
 
@@ -25,9 +22,8 @@ const WORDS = {
 };
 
 /**
- * Why whoever adds to an account's loan could lose that. A fire makes a value unknown long before it makes it low. So an
- * unknown value counts, unless the facility performs and its appraisal is merely old, as when nobody serves it any more.
- * An older loan is repaid without a value, because it can be liquidated once there is one again.
+ * Why whoever adds to an account's loan could lose that. A fire makes a value unknown long before it makes it low, so an
+ * unknown value counts too. Only an older loan is repaid without one, because it can be liquidated once there is one again.
  */
 export async function findAddingLoss(
   context: ActionContext,
@@ -43,12 +39,7 @@ export async function findAddingLoss(
   ]);
   const loan = { ...position, owedAssets: owedAssets(totals, position.borrowShares), incomeAssets };
   const unbackedAssets = findUnbackedDebt([loan], sharePrice);
-  if (unbackedAssets === null) {
-    if (state.isOlder) return undefined;
-    const price = await trial(contracts.classPrice(params.oracle).price());
-    const isOld = price instanceof Refusal && price.code === "Valuation_Stale";
-    return isOld && (await tryAppraisal(context, params.oracle)).price !== null ? undefined : WORDS.unknown;
-  }
+  if (unbackedAssets === null) return state.isOlder ? undefined : WORDS.unknown;
   return unbackedAssets === 0n
     ? undefined
     : WORDS.short(amount(unbackedAssets, await holdingOf(context, params.loanToken)));

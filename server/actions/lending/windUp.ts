@@ -39,8 +39,11 @@ export async function planLastSweeps(
   ]);
   // This spares most depositors the search of events, which can take long.
   if (book.cashAssets + unclaimedAssets < totals.totalBorrowAssets) return undefined;
-  if ((await hintedEvents(context, markets, markets.filters.Collect(id))).length > 0) return undefined;
-  const borrowers = await findBorrowers(context, id);
+  // A collection needs no events and pays no less in the end, so a failed search must not stop it.
+  const borrowers = await hintedEvents(context, markets, markets.filters.Collect(id))
+    .then((collections) => (collections.length > 0 ? undefined : findBorrowers(context, id)))
+    .catch(() => undefined);
+  if (borrowers === undefined) return undefined;
   const areRepaid = await readInPages(borrowers, async (borrower) => {
     const [{ borrowShares }, incomeAssets, swept] = await Promise.all([
       markets.position(id, borrower),

@@ -68,6 +68,45 @@ describe("a loan that its shares do not back", function () {
     expect(notes.join()).to.contain("--accept-price");
   });
 
+  it("gets nothing while its appraisal is only old, which can hide a fire", async () => {
+    const { w, listStops } = await openLoan();
+    await w.time.increase(3 * DAY);
+    for (const stop of await listStops()) expect(stop).to.contain("it is not known");
+  });
+
+  it("is repaid with its expired held money by a borrower that adds nothing", async () => {
+    const { w, m, lent, exit } = await openLoan();
+    await m.own.repay(m.params, m.part(400_000n), 0, w.alice, "0x");
+    expect(await m.ask(390_000)).to.equal("ok");
+    await w.time.increase(8 * DAY);
+    const hadAssets = await w.asset.balanceOf(w.alice);
+    await close(exit, {});
+    expect(await w.asset.balanceOf(w.alice)).to.equal(hadAssets);
+    expect(await m.debt()).to.be.below(lent - 390_000);
+  });
+
+  it("lets a blocklisted borrower without debt take its shares, and leaves its money held", async () => {
+    const { w, m, exit, place } = await openLoan();
+    await m.own.repay(m.params, m.part(10_000n), 0, w.alice, "0x");
+    expect(await m.ask(1_000)).to.equal("ok");
+    await m.own.repay(m.params, 0, 2n ** 200n, w.alice, "0x");
+    const countSteps = async () =>
+      (await movesPlan(exit, place, [{ verb: "withdrawCollateral", asked: "all" }])).steps.length;
+    expect(await countSteps()).to.equal(2);
+    await w.asset.setBlacklisted(w.alice, true);
+    expect(await countSteps()).to.equal(1);
+  });
+
+  it("lets a depositor collect although every search for events fails", async () => {
+    const { w, m, exit } = await openLoan();
+    Object.assign(w.facts, { offAt: await w.time.latest(), isPaying: false });
+    await w.sell(1n);
+    exit.provider.getLogs = () => Promise.reject(new Error("the range is too wide"));
+    const offer = async ({ to, data }: Step) => Boolean(await w.erin.sendTransaction({ to, data }));
+    await close({ ...exit, account: w.erin.address, offer }, {});
+    expect(await w.markets.collectedAssets(m.marketId, w.erin)).to.be.above(0n);
+  });
+
   it("has shares of unknown value while the facility is blocklisted, also after it has stopped performing", async () => {
     const { w, exit, place } = await openLoan();
     const read = () => readMarketPrices(exit.contracts, place.params);
