@@ -1,8 +1,8 @@
 import { claimIncome as incomeClaim, repayFromIncome } from "../actions/lending/income.ts";
 import { movesPlan, type Move } from "../actions/lending/loans.ts";
-import { marketNow, type MarketNow, type MarketPlace } from "../actions/lending/marketNow.ts";
+import { marketNow, type MarketPlace } from "../actions/lending/marketNow.ts";
 import { findAddingLoss } from "../actions/lending/unbackedLoan.ts";
-import { owedAssets } from "../model/market.ts";
+import { HOLD_SEC, owedAssets } from "../model/market.ts";
 import { answerOrRefusal } from "../protocol/contracts.ts";
 import { keepDeposit, withdraw } from "./deposits.ts";
 import { nameMarket, settleOwnLoan } from "./lending.ts";
@@ -79,14 +79,13 @@ async function repayIn(exit: Exit, place: MarketPlace): Promise<void> {
     return;
   }
   await sweepOwnLoan(exit, place);
-  const findLoss = (now: MarketNow) => (exit.acceptsPrice === true ? undefined : findAddingLoss(exit, place, now));
   // A wallet that repays all gets its held money with that, and needs no sign of life.
   const first = await readDebt(exit, place);
-  if (first.debtAssets === 0n || first.walletAssets <= first.debtAssets || (await findLoss(first.now)) !== undefined)
-    await settleOwnLoan(exit, place);
+  const isExpired = first.now.state.nowAt > first.now.position.borrowedAt + HOLD_SEC;
+  if (isExpired || first.debtAssets === 0n || first.walletAssets <= first.debtAssets) await settleOwnLoan(exit, place);
   const { now, debtAssets, walletAssets } = await readDebt(exit, place);
   if (debtAssets === 0n) return;
-  const loss = await findLoss(now);
+  const loss = exit.acceptsPrice === true ? undefined : await findAddingLoss(exit, place, now);
   if (loss !== undefined) {
     exit.note(
       `${loss.en} To repay the loan in ${nameMarket(place)} anyway, add --accept-price, or tick the box on the exit page`,

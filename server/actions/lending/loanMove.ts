@@ -158,7 +158,7 @@ export function demandCash(cash: Holding, paidAssets: bigint, { position }: Mark
   }
   const [held, until] = [amount(heldAssets, cash), time(borrowedAt + HOLD_SEC)].map(figureText);
   demand(paidAssets <= cash.units, "Invest_MoneyHeld", {
-    en: `Your wallet has too little for this repayment, and ${held} of the loan are still held. Add money, or wait until they are paid out. After ${until} they repay the debt instead.`,
-    ja: `ウォレットの残高が返済額に足りず、借入金${held}は留保中です。入金するか、払出をお待ちください。${until}を過ぎると、借入金は債務の返済に充てられます。`,
+    en: `Your wallet has too little for this repayment, and ${held} of the loan are still held. Add money, or wait for the keeper or run "rackbond exit claim". They are paid out until ${until}, and repay the debt after that.`,
+    ja: `ウォレットの残高が返済額に足りず、借入金${held}は留保中です。入金するか、キーパーの処理をお待ちください。${until}を過ぎると、借入金は債務の返済に充てられます。`,
   });
 }

@@ -1,9 +1,9 @@
-import { liquidAssets, measureLoan, settleLoan, utilizationWad } from "../../model/market.ts";
+import { HOLD_SEC, liquidAssets, measureLoan, settleLoan, utilizationWad } from "../../model/market.ts";
 import { sum } from "../../protocol/bigints.ts";
-import { answerOrRefusal } from "../../protocol/contracts.ts";
+import { answerOr, answerOrRefusal } from "../../protocol/contracts.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import { stepOf, type ActionContext, type CallStep, type Plan } from "../action.ts";
-import { change, type Text } from "../figures.ts";
+import { change, figureText, time, type Text } from "../figures.ts";
 import { demandOpenLending } from "../modules.ts";
 import { demandAllowed } from "../newBusiness.ts";
 import { stopping, ticking } from "../risks.ts";
@@ -72,6 +72,7 @@ export async function movesPlan(
   }
   const paidAssets = sum(made.map((one) => one.paidAssets));
   demandCash(cash, paidAssets, before);
+  if (paidAssets > 0n) await demandReturns(context, market, before, has("withdrawCollateral"));
   const payOut = await planPayOut(context, market, { ...before, ...after });
   const last = payOut ?? after;
   const borrowed = made.find(({ verb }) => verb === "borrow");
@@ -156,12 +157,41 @@ async function planPayOut(context: ActionContext, { params }: MarketPlace, after
   const { contracts, account, signingDelaySec } = context;
   const { totals, position, state } = after;
   if (position.heldAssets === 0n || position.borrowShares > 0n || signingDelaySec !== undefined) return undefined;
-  const share = contracts.classToken(params.collateralToken);
-  if (!(await share.canSend(account)) || (await share.getFrozenTokens(account)) > 0n) return undefined;
-  const { blocklisted = [] } = await readTokenStatus(context.provider, params.loanToken, [account]);
-  if (blocklisted.length > 0) return undefined;
+  if (!(await mayBePaid(context, params))) return undefined;
   const call = await stepOf(PAY_OUT.label, contracts.markets.settleLoan.populateTransaction(params, account));
   return { ...settleLoan(totals, position, state), step: { ...call, ...PAY_OUT } };
+}
+
+async function mayBePaid({ contracts, provider, account }: ActionContext, params: MarketPlace["params"]) {
+  const share = contracts.classToken(params.collateralToken);
+  const [maySend, frozenShares, { blocklisted = [] }] = await Promise.all([
+    share.canSend(account),
+    share.getFrozenTokens(account),
+    readTokenStatus(provider, params.loanToken, [account]),
+  ]);
+  return maySend && frozenShares === 0n && blocklisted.length === 0;
+}
+
+/** Refuses a payment for shares that cannot come back, or beside held money that could then neither come nor repay. */
+async function demandReturns(
+  context: ActionContext,
+  { params }: MarketPlace,
+  { position }: MarketNow,
+  takesShares: boolean,
+): Promise<void> {
+  const { contracts, account } = context;
+  if (takesShares)
+    demand(
+      await answerOr(contracts.classToken(params.collateralToken).canReceive(account), true),
+      "ERC7943CannotReceive",
+      { account },
+    );
+  if (position.heldAssets === 0n) return;
+  const until = figureText(time(position.borrowedAt + HOLD_SEC));
+  demand(await mayBePaid(context, params), "Invest_HeldForGood", {
+    en: `Your held money cannot be paid out while your account or shares are frozen, and only a debt lets it go back. Wait until ${until}, when it repays the debt, and then repay the rest. Without a keeper, run "rackbond exit claim" first.`,
+    ja: `アカウントまたは持分が凍結されている間、留保中の借入金は払い出せず、債務がなければ返済にも充てられません。${until}に債務の返済に充てられるのを待ってから、残りを返済してください。`,
+  });
 }
 
 /**

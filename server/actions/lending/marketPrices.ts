@@ -14,6 +14,7 @@ export interface MarketPrices {
   readonly sharePrice: bigint | null;
   /** The facility or the leases, if there is no price and the token blocklists it. */
   readonly blocklistedAccount: string | undefined;
+  readonly isEnforced: boolean;
 }
 
 export async function readMarketPrices(
@@ -27,18 +28,20 @@ export async function readMarketPrices(
     askSource(source.classIndex()),
   ]);
   const price = answer === 0n ? null : answer;
-  if (address === null || classIndex === null) return { price, sharePrice: price, blocklistedAccount: undefined };
+  if (address === null || classIndex === null)
+    return { price, sharePrice: price, blocklistedAccount: undefined, isEnforced: false };
   const [blocklistedAccount, state, exitWad] = await Promise.all([
     price === null ? findBlocklisting(contracts, loanToken, address) : undefined,
     askSource(contracts.facility(address).state()),
     // The price of an older market is the exit price.
     contracts.released === undefined ? askSource(contracts.valuation.exitPriceWad(address, classIndex)) : undefined,
   ]);
-  if (FACILITY_STATES[Number(state)] === "Closed") return { price, sharePrice: 0n, blocklistedAccount };
-  if (exitWad === undefined) return { price, sharePrice: price, blocklistedAccount };
+  const known = { price, blocklistedAccount, isEnforced: FACILITY_STATES[Number(state)] === "Enforcement" };
+  if (FACILITY_STATES[Number(state)] === "Closed") return { ...known, sharePrice: 0n };
+  if (exitWad === undefined) return { ...known, sharePrice: price };
   // The appraisal ignores a blocklisting. A share has the decimals of its facility's token.
   const isKnown = exitWad !== null && blocklistedAccount === undefined;
-  return { price, sharePrice: isKnown ? exitWad * WAD : null, blocklistedAccount };
+  return { ...known, sharePrice: isKnown ? exitWad * WAD : null };
 }
 
 /** The facility or the leases, if the token blocklists it. A price source asks that only while its facility performs. */

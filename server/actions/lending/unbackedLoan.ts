@@ -23,7 +23,7 @@ const WORDS = {
 
 /**
  * Why whoever adds to an account's loan could lose that. A fire makes a value unknown long before it makes it low, so an
- * unknown value counts too. Only an older loan is repaid without one, because it can be liquidated once there is one again.
+ * unknown value counts too. An older loan can be liquidated once it has one again, so there it counts only in enforcement.
  */
 export async function findAddingLoss(
   context: ActionContext,
@@ -33,13 +33,13 @@ export async function findAddingLoss(
 ): Promise<Text | undefined> {
   if (position.borrowShares === 0n) return undefined;
   const { contracts } = context;
-  const [{ sharePrice }, incomeAssets] = await Promise.all([
+  const [{ sharePrice, isEnforced }, incomeAssets] = await Promise.all([
     readMarketPrices(contracts, params),
     contracts.markets.claimableIncome(params, account),
   ]);
   const loan = { ...position, owedAssets: owedAssets(totals, position.borrowShares), incomeAssets };
   const unbackedAssets = findUnbackedDebt([loan], sharePrice);
-  if (unbackedAssets === null) return state.isOlder ? undefined : WORDS.unknown;
+  if (unbackedAssets === null) return state.isOlder && !isEnforced ? undefined : WORDS.unknown;
   return unbackedAssets === 0n
     ? undefined
     : WORDS.short(amount(unbackedAssets, await holdingOf(context, params.loanToken)));

@@ -9,6 +9,7 @@ import type { Exit, Step } from "../../../server/exit/steps.ts";
 import { contractsAt } from "../../../server/protocol/contracts.ts";
 import { FACILITY_STATES } from "../../../server/protocol/deal.ts";
 import type { Addresses } from "../../../server/protocol/deployment.ts";
+import type { Refusal } from "../../../server/protocol/refusal.ts";
 import { DAY } from "../../contracts/facilityWorld.ts";
 import { template } from "./capitalWorld.ts";
 import { lending } from "./lendingWorld.ts";
@@ -95,6 +96,26 @@ describe("a loan that its shares do not back", function () {
     expect(await countSteps()).to.equal(2);
     await w.asset.setBlacklisted(w.alice, true);
     expect(await countSteps()).to.equal(1);
+  });
+
+  it("takes no payment for held money or shares that cannot come", async () => {
+    const { w, m, exit, place } = await openLoan();
+    const tell = (...verbs: ("repay" | "withdrawCollateral")[]) =>
+      movesPlan(
+        exit,
+        place,
+        verbs.map((verb) => ({ verb, asked: "all" })),
+      ).then(
+        () => "passes",
+        (error: Refusal) => error.code,
+      );
+    await m.own.repay(m.params, m.part(10_000n), 0, w.alice, "0x");
+    expect([await m.ask(1_000), await tell("repay", "withdrawCollateral")]).to.deep.equal(["ok", "passes"]);
+    await w.gate.freeze(w.alice, true);
+    expect([await tell("repay"), await tell("repay", "withdrawCollateral")]).to.deep.equal([
+      "Invest_HeldForGood",
+      "ERC7943CannotReceive",
+    ]);
   });
 
   it("lets a depositor collect although every search for events fails", async () => {

@@ -17,6 +17,7 @@ import {
   outlineOf,
   previewOf,
   refused,
+  stateOf,
 } from "../../worlds/scripted.ts";
 import { MARKET_ANSWERS, NOT_CREATED, UNIT_SHARES, USD, earning, holding, loanOf } from "../../worlds/scriptedLoan.ts";
 
@@ -184,8 +185,15 @@ describe("the limits of a borrower's preview", () => {
     check("does not after a part", { ...moving(["repay", 5n]), ...held }, "approve(markets 5), repay(5 0 me)");
     check("does only that in a second attempt", { ...all, ...held, ...loanOf("me", 0n) }, "settleLoan(me)");
     check("leaves it to the keeper in a batch", { ...all, ...held, signingDelaySec: 0n }, ALL);
-    check("leaves it while the account may not send", { ...all, ...held, "senior.canSend": false }, ALL);
-    check("leaves it while shares are frozen", { ...all, ...held, "senior.getFrozenTokens": 1n }, ALL);
+    for (const frozen of [{ "senior.canSend": false }, { "senior.getFrozenTokens": 1n }])
+      check(
+        `takes no money beside it with ${Object.keys(frozen)[0]}`,
+        { ...all, ...held, ...frozen },
+        "Invest_HeldForGood",
+      );
+    const unpriced = { ...all, ...OLDER, "price.price": LACKING, "price.classIndex": 0n };
+    check("repays an older loan without a price", unpriced, ALL);
+    check("stops that in enforcement", { ...unpriced, "facility.state": stateOf("Enforcement") }, `${ALL}, far price`);
     check(
       "says that held money is not in the wallet",
       { ...all, ...held, "asset.balanceOf": DEBT - 1n },
