@@ -109,7 +109,12 @@ describe("a member of the staff", function () {
 
   it("gets the same queue from the command, without what is private to others", async () => {
     const { items } = JSON.parse(await queue("--public", "--json")) as { items: QueueItem[] };
-    expect(items.map(({ kind }) => kind)).to.have.members(["rating", "curve", "dispute", "standstill"]);
+    expect(items.map(({ kind }) => kind)).to.have.members(["rating", "curve", "dispute", "standstill", "other"]);
+    // The disputed lot backs a loan whose money is still held.
+    expect(items.find(({ kind }) => kind === "other")).to.include({ role: "guardian" });
+    expect(items.find(({ kind }) => kind === "other")!.details[0]!.en).to.match(
+      /are disputed.* are held for borrowers/,
+    );
     expect(await queue())
       .to.contain("rackbond sponsor approve --application")
       .and.not.contain("Demo Pension Fund");
