@@ -2,8 +2,11 @@ import { expect } from "chai";
 
 import { dealTemplate } from "../../server/model/deal/template.ts";
 import { later } from "../../server/model/dealTerms.ts";
+import { contractsAt } from "../../server/protocol/contracts.ts";
+import type { Deployment } from "../../server/protocol/deployment.ts";
 import { DAY } from "../contracts/facilityWorld.ts";
 import { IN_YEN, TEMPLATE, lotOf, withWorld, type CommandWorld } from "../findings/facility/commandWorld.ts";
+import { payHeldLoan } from "../worlds/heldLoans.ts";
 
 // The real commands on a loan with three lots and two senior tranches, in dollars and in yen. Each preview is
 // compared with the balances afterwards. Commands of several transactions are also stopped after each, and run again.
@@ -128,6 +131,8 @@ describe("Commands played to their end", () => {
         const borrowed = await w.mark();
         await expectResumed(w.alice, "invest repay --amount all", 2);
         await borrowed.restore();
+        const { addresses, facilities } = JSON.parse(w.read("deployment.json")) as Deployment;
+        await payHeldLoan(contractsAt(addresses, w.alice), facilities.at(-1)!.markets[0]!, w.alice.address);
         await w.months(loan.lotIds, 4, 5);
         await expectResumed(w.alice, "exit close --yes", 3);
         await borrowed.restore();
