@@ -25,6 +25,11 @@ export async function settleOwnLoan(exit: Exit, place: MarketPlace): Promise<voi
   noteWaits(exit, await settleLoans(await callerOf(exit), market, [account]));
 }
 
+/** Renews the value of a market's shares, if a payment date has voided it or it is old. */
+export async function appraiseShares(exit: Exit, place: MarketPlace): Promise<void> {
+  if (exit.contracts.released === undefined) await appraise(exit, (await watchMarket(exit, place)).facility);
+}
+
 /**
  * Repays every loan with its shares' income, and with held money whose seven days are over. Returns whether that has
  * lowered the market's debt, and whether a wind-up has debt left that no money on its way will end.

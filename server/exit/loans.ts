@@ -5,7 +5,7 @@ import { findAddingLoss } from "../actions/lending/unbackedLoan.ts";
 import { HOLD_SEC, owedAssets } from "../model/market.ts";
 import { answerOrRefusal } from "../protocol/contracts.ts";
 import { keepDeposit, withdraw } from "./deposits.ts";
-import { nameMarket, settleOwnLoan } from "./lending.ts";
+import { appraiseShares, nameMarket, settleOwnLoan } from "./lending.ts";
 import { marketsOf, type Choice } from "./places.ts";
 import { attemptPlan, type Exit, type Holder } from "./steps.ts";
 
@@ -83,6 +83,7 @@ async function repayIn(exit: Exit, place: MarketPlace): Promise<void> {
   const first = await readDebt(exit, place);
   const isExpired = first.now.state.nowAt > first.now.position.borrowedAt + HOLD_SEC;
   if (isExpired || first.debtAssets === 0n || first.walletAssets <= first.debtAssets) await settleOwnLoan(exit, place);
+  if (exit.acceptsPrice !== true && (await hasDebt(exit, place))) await appraiseShares(exit, place);
   const { now, debtAssets, walletAssets } = await readDebt(exit, place);
   if (debtAssets === 0n) return;
   const loss = exit.acceptsPrice === true ? undefined : await findAddingLoss(exit, place, now);

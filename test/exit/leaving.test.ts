@@ -179,6 +179,7 @@ describe("leaving with all servers gone", function () {
     await page.getByText("You rejected it").waitFor();
     expect(wallet.requests).to.deep.equal([]);
 
+    await page.getByLabel("Repay a loan although").check();
     for (const verb of ["claim", "close"]) {
       await click(verb);
       while (await isAsking()) await click("Send");

@@ -107,6 +107,14 @@ describe("a lending market without a keeper", function () {
     expect(await w.cashOf(borrower), "it has lost the first loan and interest").to.be.closeTo(301n * USD, 2n * CENT);
   });
 
+  it("a borrower leaves after a payment date, which has voided the value of its shares", async () => {
+    await prepay();
+    await run(w.holder, "exit claim --yes");
+    await w.give(borrower, 10n * USD);
+    expect(await run(borrower, "exit close --yes")).to.include("Step: appraise ");
+    expect(await readPosition(borrower)).to.deep.equal([0n, 0n, 0n]);
+  });
+
   it("a borrower that lacks the money keeps what it has", async () => {
     const hadAssets = await w.cashOf(borrower);
     expect(await run(borrower, "exit close --yes", 1)).to.include("invest withdraw-collateral");

@@ -25,7 +25,8 @@ async function openLoan() {
     w.ethers.provider.send(method, params as unknown[]);
   const provider = new BrowserProvider({ request }, undefined, { cacheTimeout: -1 });
   const names = ["asset", "markets", "valuation", "gate", "leases", "registry"] as const;
-  const addresses = Object.fromEntries(names.map((name) => [name, w[name].target])) as Addresses;
+  const named = Object.fromEntries(names.map((name) => [name, w[name].target]));
+  const addresses = { ...named, telemetry: await w.valuation.telemetry() } as Addresses;
   const markets = [{ id: m.marketId, ...m.params }];
   const facilities = [{ address: w.facility.target, classTokens: [w.token.target], markets }];
   const notes: string[] = [];
