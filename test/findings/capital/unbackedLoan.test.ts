@@ -108,7 +108,7 @@ describe("a loan that its shares do not back", function () {
         verbs.map((verb) => ({ verb, asked: "all" })),
       ).then(
         () => "passes",
-        (error: Refusal) => error.code,
+        (error: unknown) => (error as Refusal).code,
       );
     await m.own.repay(m.params, m.part(10_000n), 0, w.alice, "0x");
     expect([await m.ask(1_000), await tell("repay", "withdrawCollateral")]).to.deep.equal(["ok", "passes"]);
