@@ -16,6 +16,8 @@ const CORRECTED: readonly (readonly [string, RegExp])[] = [
   // The deployment takes no new business, so its modules are closed and nobody is asked to complete a raise.
   ["0.10.0", /^\/v1\/summary\.json\.modules\.\w+ was "open", is "closed"$/],
   ["0.10.0", /^deadlines\.facility\/\w+\/raise was .*"subscribe".*, is undefined$/],
+  // Only a lot that had a cover or an unmet loss has these fields.
+  ["0.10.0", /^\/v1\/bonds\.json\.items\.\d+\.(?:coverAssets|unmetAssets|covers) was (?:"0"|\[\]), is undefined$/],
   // The vault is no module, and no text names it.
   ["0.10.0", /^\/v1\/summary\.json\.usedModules\.(?:length was \d, is \d|\d was "vault", is undefined)$/],
   ["0.10.0", /\.otherwise\.en was "[^"]*vault[^"]*", is "/],
