@@ -109,7 +109,7 @@ async function checkDeposit(api: Api, watched: Watched, facility: Facility): Pro
   const answer = isWindingUp
     ? await trial(markets.collect.staticCall(params, account, account, { from: account }))
     : 0n;
-  // A token that refuses the payment leaves nothing to collect for now.
+  // A token that refuses the payment leaves nothing to collect.
   const collectableAssets = answer instanceof Refusal ? 0n : answer;
   const isInDoubt = price instanceof Refusal && price.code === "Valuation_RentInDoubt";
   return listDepositNotices(place, { facility, leases, isInDoubt, isPaused, isWindingUp, collectableAssets });

@@ -71,6 +71,7 @@ describe("npm run bench", () => {
       [`${year}, 3 signatures, lots: 1`]: 100_000,
       [`${year}, 3 signatures, lots: 10`]: 163_001,
       [`${year}, 5 signatures, lots: 100`]: 800_000,
+      "ClassPrice.showAlive, 100 lots": 4_400_000,
       "ComputeMarket.buy, an hour": 250_000,
       "ComputeMarket.stop, a host": 150_000,
       "ComputeMarket.prove, 8 leaves of a host": 250_001,
@@ -84,13 +85,14 @@ describe("npm run bench", () => {
       [110_000, 110_000, true],
       [7_001, 7_000, false], // a ninth of 63,001, rounded up
       [800_000, 800_000, true],
+      [4_400_000, 2 ** 24, true],
       [250_000, 250_000, true],
       [150_000, 250_000, true],
       [250_001, 250_000, false],
       [60_001, 60_000, false],
       [4_000_000, 4_500_000, true],
     ]);
-    expect(rows.map(({ ratio }) => ratio)).to.deep.equal([2, 2.5, ...Array<null>(8).fill(null)]);
+    expect(rows.map(({ ratio }) => ratio)).to.deep.equal([2, 2.5, ...Array<null>(9).fill(null)]);
     expect(() => snapshotRows({}, 1)).to.throw("gas.json has no row Telemetry.submit after a year");
   });
 
