@@ -169,6 +169,17 @@ describe("a user's commands, with only a portal and a node", () => {
     expect(await pinned()).to.deep.include({ code: 1, saved: changed.saved });
   });
 
+  it("do not warn of a market that the risk manager has yet to create, at the first use or later", async () => {
+    const real = world.deployment.facilities[0]!;
+    const markets = [...real.markets, { ...real.markets[0]!, id: `0x${"12".repeat(32)}` }];
+    served.deployment = { ...world.deployment, facilities: [{ ...real, markets }] };
+    for (const use of ["first", "later"]) {
+      const { said, saved } = await pinned();
+      expect(said, use).to.not.contain("Warning");
+      expect(saved.facilities[0]!.markets).to.deep.equal(real.markets);
+    }
+  });
+
   it("take a later facility as the chain has it, and only its own markets, while only the risk manager creates them", async () => {
     const { deployment } = world;
     const admin = contractsAt(deployment.addresses, world.cast.admin.connect(world.provider));
