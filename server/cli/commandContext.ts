@@ -12,6 +12,7 @@ import { connectFirst } from "../chain/provider.ts";
 import { contractsAt, type Contracts } from "../protocol/contracts.ts";
 import { parseDeployment, type Deployment } from "../protocol/deployment.ts";
 import { wholeIn } from "../wording/typedAmount.ts";
+import type { Accepting } from "../protocol/losses.ts";
 import { accountIndex, catchUp } from "./accountIndex.ts";
 import { portalIn } from "./apiOption.ts";
 import { feeRules, openGasKey } from "./gasKey.ts";
@@ -29,12 +30,11 @@ export interface PlaceOptions {
 }
 
 /** Further options of a verb that sends transactions. */
-export interface SendingOptions extends PlaceOptions, KeylessOptions {
+export interface SendingOptions extends PlaceOptions, KeylessOptions, Accepting {
   readonly gasKey: string;
   readonly state: string;
   readonly confirmations: bigint | FinalTag;
   readonly dryRun?: boolean;
-  readonly acceptPrice?: boolean;
 }
 
 /** The open key and connections with which a verb works. */

@@ -56,8 +56,8 @@ const CODES: Readonly<Record<string, string>> = {
 
 /** The options that say how a command runs. With other values it is still the same command. */
 const MANNER = ["api", "confirmations", "deployment", "dryRun", "gasKey", "json", "portal", "rpc", "state", "yes"];
-/** Further such options, which are part of the literal digest. */
-const FURTHER_MANNER = ["acceptPrice", "acceptRate", "folder", "out", "wait"];
+/** Further such options, which, like the flags that accept a loss, are part of the literal digest. */
+const FURTHER_MANNER = ["folder", "out", "wait"];
 
 /** An option that changes nothing of what this verb asks, although it does in other verbs. */
 export class MannerOption extends Option {}
@@ -73,7 +73,7 @@ export function invocationOf(command: Command, deploymentId: string, account: st
   const files = command.options.filter(({ flags }) => flags.includes("<file")).map((one) => one.attributeName());
   const literal = names.map((name) => [name, options[name]]);
   const normal = names
-    .filter((name) => !FURTHER_MANNER.includes(name))
+    .filter((name) => !FURTHER_MANNER.includes(name) && !/^accept[A-Z]/.test(name))
     .map((name) => [name, normalised(options[name], files.includes(name))]);
   const digestOf = (...asked: unknown[]) => id(jsonText([deploymentId, account, verb, ...asked])).slice(2, 14);
   return {

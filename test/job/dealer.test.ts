@@ -109,18 +109,18 @@ describe("trading in the demo", function () {
       });
     for (const { classTokens } of facilities.slice(1)) {
       const token = classTokens[0]!;
-      expect(verdictOf(await check(token, false, 100n, 89n)).stop?.en).to.include("0.8900");
-      expect(verdictOf(await check(token, true, 100n, 111n)).stop?.en).to.include("1.1100");
+      expect(verdictOf(await check(token, false, 100n, 89n)).stops[0]?.en).to.include("0.8900");
+      expect(verdictOf(await check(token, true, 100n, 111n)).stops[0]?.en).to.include("1.1100");
       for (const near of [
         await check(token, false, 90n),
         await check(token, true, 110n),
         await check(token, true, 9n),
       ]) {
-        expect(verdictOf(near).stop).to.equal(undefined);
+        expect(verdictOf(near).stops[0]).to.equal(undefined);
         expect(near.warnings[0]!.en).to.include("No value is known");
       }
     }
-    expect(verdictOf(await check(addresses.asset, true, 100n)).stop?.en).to.include("was not checked");
+    expect(verdictOf(await check(addresses.asset, true, 100n)).stops[0]?.en).to.include("was not checked");
   });
 
   it("quotes again after a restart and after its orders have expired, and the market's rates hold", async () => {

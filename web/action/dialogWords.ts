@@ -14,7 +14,7 @@ export const dialogWords = inBoth({
     details: "Details",
     now: "Now",
     after: "After",
-    acceptPrice: "I have checked this price, and accept it",
+    acceptLoss: "I have checked this, and accept it",
     // Before the first prompt
     asks: (count: number) => (count === 0 ? "Your wallet will not be asked." : `Your wallet will ask ${times(count)}.`),
     wouldAsk: (count: number) => `Your own wallet would ask ${times(count)}.`,
@@ -119,7 +119,7 @@ export const dialogWords = inBoth({
     details: "詳細",
     now: "現在",
     after: "実行後",
-    acceptPrice: "この価格を確認し、同意します",
+    acceptLoss: "上記の内容を確認し、同意します",
     asks: (count) => (count === 0 ? "ウォレットでの承認は不要です。" : `ウォレットでの承認は${count}回です。`),
     wouldAsk: (count) => `ご自身のウォレットでは承認が${count}回必要です。`,
     demoSigns: "ここで確認すると、デモウォレットがすぐに署名します。",

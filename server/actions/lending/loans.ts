@@ -103,7 +103,7 @@ export async function movesPlan(
       ...(was.owedAssets === is.owedAssets ? [] : [compareUtilization(before.totals, last.totals)]),
     ],
     warnings: [
-      ...(loss ? [stopping(loss)] : []),
+      ...(loss ? [stopping("price", loss)] : []),
       ...(isOlder && is.owedAssets > 0n ? warnOfOlder(has("withdrawCollateral")) : (loan?.warnings ?? [])),
     ],
     preview: {

@@ -45,7 +45,7 @@ async function openLoan() {
   const listStops = () =>
     Promise.all(
       (["supplyCollateral", "repay", "withdrawCollateral"] as const).map(
-        async (verb) => verdictOf(await movesPlan(exit, place, [{ verb, asked: w.one }])).stop?.en,
+        async (verb) => verdictOf(await movesPlan(exit, place, [{ verb, asked: w.one }])).stops[0]?.en,
       ),
     );
   return { w, m, lent, exit, place, notes, listStops };

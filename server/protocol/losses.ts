@@ -1,0 +1,44 @@
+import { Refusal } from "./refusal.ts";
+
+// A loss that a user may mean stops the command, until its own flag accepts it. Where the user can state a value instead,
+// such as the lessee or a cap, ask for that: a flag in a script accepts any amount.
+
+/** Each loss, with the end of the sentence "go on although …". `lowPrice` would get the flag `--accept-low-price`. */
+export const LOSSES = {
+  price: "the price is far from the value of what is traded or pledged",
+  rate: "the rate is far from the newest one",
+} as const;
+
+export type Loss = keyof typeof LOSSES;
+
+/** The options of a command, as far as they accept losses. */
+export type Accepting = { readonly [Name in Loss as `accept${Capitalize<Name>}`]?: boolean | undefined };
+
+/** A loss that would follow, in a sentence with its figures. */
+export interface Stop {
+  readonly loss: Loss;
+  readonly en: string;
+}
+
+export function nameFlag(loss: Loss): string {
+  return `--accept-${loss.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+}
+
+export function isAccepted(options: Accepting, loss: Loss): boolean {
+  return options[`accept${loss[0]!.toUpperCase()}${loss.slice(1)}` as keyof Accepting] === true;
+}
+
+/** Refuses unless each loss is accepted. One refusal names them all, so that nobody finds them one run at a time. */
+export function demandAccepted(options: Accepting, stops: readonly Stop[]): void {
+  const open = stops.filter(({ loss }) => !isAccepted(options, loss));
+  if (open.length === 0) return;
+  const losses = [...new Set(open.map(({ en }) => en))].join(" ");
+  const flags = [...new Set(open.map(({ loss }) => nameFlag(loss)))].join(" ");
+  if (flags === "--accept-price")
+    throw new Refusal("Invest_FarPrice", {
+      en: `${losses} Nothing was signed or sent. If you mean this price, add --accept-price.`,
+    });
+  throw new Refusal("Loss_NotAccepted", {
+    en: `${losses} Nothing was signed or sent. If you mean this, add ${flags}.`,
+  });
+}
