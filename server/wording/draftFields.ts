@@ -1,3 +1,4 @@
+import { NO_NOTICE_SEC } from "../protocol/leaseTerms.ts";
 import type { LeaseTermsJson } from "../protocol/leasing/drafts.ts";
 import { DAY_SEC } from "../protocol/seconds.ts";
 import { countryCodesOf } from "./countries.ts";
@@ -39,6 +40,7 @@ export interface DraftFields {
   readonly cureDays: string;
   readonly prepaidMonths: string;
   readonly deposit: string;
+  /** Empty if the lessee cannot leave early. The notice and the termination fee then count for nothing. */
   readonly minMonths: string;
   readonly noticeDays: string;
   readonly renewalMonths: string;
@@ -83,7 +85,7 @@ const NO_HASH = `0x${"0".repeat(64)}`;
 const MAX_U32 = 0xffff_ffff;
 const MAX_BPS = 65_535;
 
-/** The usual terms: take-or-pay for three years, a month in advance, service levels of 99 and 95 percent. */
+/** The defaults of a deal file's lease, so that a facility gets the rent that its file counts: no exit, and no credits. */
 export const USUAL: DraftFields = {
   lotId: "",
   lessee: "",
@@ -103,10 +105,10 @@ export const USUAL: DraftFields = {
   kWhRate: "",
   dueDays: "10",
   lateFee: "12",
-  cureDays: "30",
-  prepaidMonths: "1",
+  cureDays: "20",
+  prepaidMonths: "0",
   deposit: "0",
-  minMonths: "12",
+  minMonths: "",
   noticeDays: "30",
   renewalMonths: "0",
   renewalRent: "",
@@ -114,20 +116,11 @@ export const USUAL: DraftFields = {
   purchase: "0",
   isTripleNet: false,
   isRelated: false,
-  bucket: "2",
+  bucket: "4",
   countries: "",
-  sla: [
-    { availability: "99", credit: "10" },
-    { availability: "95", credit: "25" },
-  ],
+  sla: [],
   documentHash: "",
 };
-
-/** The firm months that the portal proposes: the whole term, less its last month if the lessee needs that to buy the lot. */
-export function wholeTermOf({ months, purchase }: Pick<DraftFields, "months" | "purchase">): string {
-  const count = Number(months.normalize("NFKC"));
-  return count >= 1 && /[1-9]/.test(purchase.normalize("NFKC")) ? String(count - 1) : months;
-}
 
 /** The terms from the form, or the list of fields that cannot be read. `locale` decides about decimal marks. */
 export function termsFromFields(
@@ -169,6 +162,21 @@ export function termsFromFields(
   const documentHash = fields.documentHash.trim().toLowerCase() || NO_HASH;
   if (!/^0x[0-9a-f]{64}$/.test(documentHash)) refuse("documentHash", "hash");
   const renewalPeriodCount = whole("renewalMonths");
+  const [periodCount, purchaseAssets] = [whole("months"), assets("purchase")];
+  const hasOption = purchaseAssets !== "0";
+  const leaving =
+    fields.minMonths.trim() === ""
+      ? {
+          // An option can be used only after the firm months. Nobody may give notice in the months after those.
+          minPeriodCount: Math.max(0, periodCount - Number(hasOption)),
+          noticeSec: hasOption || renewalPeriodCount > 0 ? NO_NOTICE_SEC : 0,
+          terminationFeeAssets: "0",
+        }
+      : {
+          minPeriodCount: whole("minMonths"),
+          noticeSec: whole("noticeDays", DAY_SEC),
+          terminationFeeAssets: assets("terminationFee"),
+        };
   const rentSteps = rentStepsIn(fields.rentSteps);
   if (rentSteps === null) refuse("rentSteps", "steps");
   const terms: LeaseTermsJson = {
@@ -178,7 +186,7 @@ export function termsFromFields(
     asset: place.asset,
     pricing: fields.pricing,
     startAt: String(start.value ?? 0),
-    periodCount: whole("months"),
+    periodCount,
     baseRentAssets: fields.pricing === "TakeOrPay" ? assets("baseRent") : "0",
     gpuHourRateAssets: fields.pricing === "Metered" ? assets("gpuHourRate") : "0",
     index: {
@@ -202,12 +210,10 @@ export function termsFromFields(
       depositAssets: assets("deposit"),
     },
     exit: {
-      minPeriodCount: whole("minMonths"),
-      noticeSec: whole("noticeDays", DAY_SEC),
+      ...leaving,
       renewalPeriodCount,
       renewalRentBps: renewalPeriodCount > 0 ? bps("renewalRent") : 0,
-      terminationFeeAssets: assets("terminationFee"),
-      purchaseAssets: assets("purchase"),
+      purchaseAssets,
     },
     tripleNet: fields.isTripleNet,
     relatedParty: fields.isRelated,

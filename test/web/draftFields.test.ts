@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { termsFaults } from "../../server/protocol/leaseTerms.ts";
+import { NO_NOTICE_SEC, termsFaults } from "../../server/protocol/leaseTerms.ts";
 import type { LeaseTermsJson } from "../../server/protocol/leasing/drafts.ts";
-import { USUAL, fieldOf, termsFromFields, wholeTermOf, type DraftFields } from "../../server/wording/draftFields.ts";
+import { USUAL, fieldOf, termsFromFields, type DraftFields } from "../../server/wording/draftFields.ts";
 
 const [LESSEE, PAYEE, ASSET, INDEX] = ["11", "22", "33", "44"].map((pair) => `0x${pair.repeat(20)}`) as [
   string,
@@ -33,9 +33,16 @@ const made = (fields: Partial<DraftFields>): LeaseTermsJson => {
 };
 
 describe("portal: the form of a lease", () => {
-  it("proposes the whole term as firm, but leaves a month in which a purchase option can be used", () => {
-    expect(wholeTermOf({ months: "48", purchase: "0.00" })).to.equal("48");
-    expect(wholeTermOf({ months: "48", purchase: "50,000" })).to.equal("47");
+  it("gives the lessee no exit, also in the month of an option and in a renewal", () => {
+    const exitOf = (fields: Partial<DraftFields>) => made({ months: "48", ...fields }).exit;
+    expect(exitOf({ terminationFee: "7" })).to.include({ minPeriodCount: 48, terminationFeeAssets: "0" });
+    expect(exitOf({ purchase: "50,000" })).to.include({ minPeriodCount: 47, noticeSec: NO_NOTICE_SEC });
+    expect(exitOf({ renewalMonths: "12", renewalRent: "90" })).to.include({ noticeSec: NO_NOTICE_SEC });
+  });
+
+  it("gives the lessee the exit that is written", () => {
+    const { exit } = made({ minMonths: "12", terminationFee: "7" });
+    expect(exit).to.include({ minPeriodCount: 12, noticeSec: 2_592_000, terminationFeeAssets: "7000000" });
   });
 
   it("reads steps of the rent with either decimal mark, and in full-width signs", () => {
@@ -80,13 +87,13 @@ describe("portal: the form of a lease", () => {
       payment: {
         dueSec: 864_000,
         lateFeeBps: 1200,
-        cureSec: 2_592_000,
-        prepaidMonthCount: 1,
+        cureSec: 1_728_000,
+        prepaidMonthCount: 0,
         depositAssets: "1",
       },
       exit: {
-        minPeriodCount: 12,
-        noticeSec: 2_592_000,
+        minPeriodCount: 36,
+        noticeSec: 0,
         renewalPeriodCount: 0,
         renewalRentBps: 0,
         terminationFeeAssets: "0",
@@ -94,7 +101,7 @@ describe("portal: the form of a lease", () => {
       },
       tripleNet: false,
       relatedParty: false,
-      lesseeBucket: 2,
+      lesseeBucket: 4,
       countries: ["US", "CA"],
       sla: [{ availabilityBps: 9950, creditBps: 1000 }],
       documentHash: `0x${"0".repeat(64)}`,

@@ -21,13 +21,16 @@ const SALT = id("offer to a visiting lessee") as Hex;
 const OFFER = {
   ...USUAL,
   months: "12",
-  prepaidMonths: "0",
   minMonths: "0",
   noticeDays: "1",
   terminationFee: "500",
   renewalMonths: "12",
   renewalRent: "90",
-  sla: [...USUAL.sla, { availability: "50", credit: "100" }],
+  sla: [
+    { availability: "99", credit: "10" },
+    { availability: "95", credit: "25" },
+    { availability: "50", credit: "100" },
+  ],
 };
 
 async function offersOf({ api, cast }: Scene): Promise<LeaseDraft[]> {

@@ -94,6 +94,7 @@ const ENGLISH = {
     `If an invoice is unpaid ${span} after its issue, anyone can declare a default. The lease then ends, and you owe its fixed rent up to the earliest possible end, plus any termination fee.`,
   assignmentWarning:
     "The rent can be assigned to a facility without your consent. If that facility has not listed this lease and sells the lot, the lease can end 30 days later.",
+  firmWarning: "This lease has no exit and no credits. You owe its rent for the whole term, even if no GPU works.",
   outageWarning: "Downtime earns only the credits of the service levels. It gives you no right to end the lease early.",
 };
 
@@ -120,6 +121,8 @@ const WORDS: Record<keyof Text, typeof ENGLISH> = {
       `請求書の発行から${span}を過ぎても未払いの場合、誰でも債務不履行を宣言できます。リースは終了し、最短の終了日までの固定賃料と解約金が請求されます。`,
     assignmentWarning:
       "賃料債権はリース先の同意なく案件に譲渡されることがあります。その案件がこのリースを指定しておらず、ロットを売却した場合、リースは30日後に終了することがあります。",
+    firmWarning:
+      "このリースには中途解約も減額もありません。GPUがまったく動かなくても、契約期間すべての賃料がかかります。",
     outageWarning: "停止時間に対する補償はサービス水準による減額だけです。停止を理由に中途解約することはできません。",
   },
 };
@@ -159,6 +162,7 @@ export function commitmentSummary(terms: ShownTerms, hardware: Hardware, unit: U
   const centAssets = 10n ** BigInt(Math.max(0, unit.decimalCount - 2));
   const amount = (assets: bigint) => exact(ceilDiv(assets, centAssets) * centAssets);
   const isFixed = terms.pricing === "TakeOrPay";
+  const isFirm = isFixed && earliest === null && outageAssets === monthAssets;
   type Writer = (words: typeof ENGLISH, language: keyof Text) => string;
   const text = (write: Writer) => bothLanguages((language) => write(WORDS[language], language));
   const line = (name: "hardware" | "total" | "bonus" | "earliest" | "outage", write: Writer) => ({
@@ -181,7 +185,7 @@ export function commitmentSummary(terms: ShownTerms, hardware: Hardware, unit: U
       text((words, language) =>
         words.defaultWarning(exactSpan(terms.payment.dueSec + terms.payment.cureSec, language)),
       ),
-      text((words) => words.outageWarning),
+      text((words) => (isFirm ? words.firmWarning : words.outageWarning)),
       text((words) => words.assignmentWarning),
     ],
   };

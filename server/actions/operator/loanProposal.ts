@@ -15,7 +15,7 @@ import { demand } from "../../protocol/refusal.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
 import type { LeaseTermsJson } from "../../protocol/leasing/drafts.ts";
 import { demandNewBusiness } from "../../protocol/released.ts";
-import { termsFromFields, USUAL, wholeTermOf } from "../../wording/draftFields.ts";
+import { termsFromFields, USUAL } from "../../wording/draftFields.ts";
 import type { AnyObstacle } from "../../wording/obstacleWords.ts";
 import { badValue, demandTyped } from "../../wording/typed.ts";
 import { bpsIn } from "../../wording/typedRate.ts";
@@ -144,7 +144,7 @@ function usualLease({ account, asset, deployment }: ActionContext, lotId: bigint
   });
   const named = { lotId: String(lotId), lessee: account, startDay: dayOf(Number(startAt)), baseRent: "0" };
   const place = { payee: account, asset: deployment.addresses.asset, assetDecimalCount: asset.decimalCount };
-  const fields = { ...USUAL, ...named, minMonths: wholeTermOf(USUAL) };
+  const fields = { ...USUAL, ...named };
   const terms = termsFromFields(fields, { ...place, indexSource: ZeroAddress, salt: ZeroHash }) as LeaseTermsJson;
   return { ...terms, baseRentAssets: String(baseRentAssets) };
 }

@@ -59,9 +59,13 @@ export function ClausesPart({ hold }: { hold: FormHold }) {
       </Section>
       <Section title={words.exitTitle}>
         <SimpleGrid cols={{ base: 2, sm: 3 }} spacing="sm">
-          <Field hold={hold} name="minMonths" label={words.minMonths} />
-          <Field hold={hold} name="noticeDays" label={words.noticeDays} />
-          <Field hold={hold} name="terminationFee" label={words.terminationFee} isMoney />
+          <Field hold={hold} name="minMonths" label={words.minMonths} description={words.minMonthsHint} />
+          {fields.minMonths.trim() !== "" && (
+            <>
+              <Field hold={hold} name="noticeDays" label={words.noticeDays} />
+              <Field hold={hold} name="terminationFee" label={words.terminationFee} isMoney />
+            </>
+          )}
           <Field hold={hold} name="renewalMonths" label={words.renewalMonths} />
           <Field hold={hold} name="renewalRent" label={words.renewalRent} />
           <Field hold={hold} name="purchase" label={words.purchase} isMoney description={words.purchaseHint} />

@@ -8,7 +8,6 @@ import { openingAssets, termsFaults } from "../../../../server/protocol/leaseTer
 import { DAY_SEC } from "../../../../server/protocol/seconds.ts";
 import {
   USUAL,
-  wholeTermOf,
   fieldOf,
   termsFromFields,
   type DraftFields,
@@ -54,8 +53,7 @@ export function DraftForm({ lots, dollar, onDone }: DraftFormProps) {
   const nowAt = BigInt(summary?.chainTimeAt ?? 0);
   const [entered, setEntered] = useState<Partial<DraftFields>>({});
   const startDay = summary === undefined ? "" : dateValue(Number(nowAt) + DAY_SEC);
-  const minMonths = wholeTermOf({ ...USUAL, ...entered });
-  const fields = { ...USUAL, lotId: lots[0]?.lotId ?? "", lessee: demo?.lessee ?? "", startDay, minMonths, ...entered };
+  const fields = { ...USUAL, lotId: lots[0]?.lotId ?? "", lessee: demo?.lessee ?? "", startDay, ...entered };
   const [salt] = useState(() => hexOf(crypto.getRandomValues(new Uint8Array(32))));
   const [isTried, setTried] = useState(false);
   // Each try that fails at a folded field opens the fold anew.
