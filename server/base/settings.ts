@@ -99,7 +99,7 @@ export const SETTINGS = {
   mode: {
     env: "RACKBOND_MODE",
     description:
-      "production refuses plain-text keys, and keys or passwords in the environment (docs/guide/running/keys.md)",
+      "production refuses keys or passwords in the environment, and plain-text keys also on a local chain (docs/guide/running/keys.md)",
     type: { kind: "choice", of: ["development", "production"] },
     default: "development",
     secret: false,

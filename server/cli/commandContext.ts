@@ -127,7 +127,7 @@ export async function withContext(
   };
   try {
     const deployment = readDeployment(options.deployment);
-    const key = await openGasKey(options.gasKey, command);
+    const key = await openGasKey(options.gasKey, command, deployment.chainId);
     closing.add(() => key.close());
     const provider = await connectFirst(options.rpc, deployment, { portal: portalIn(options) });
     closing.add(() => provider.destroy());

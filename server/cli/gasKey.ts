@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import { feeRulesOf, type FeeRules } from "../chain/fees.ts";
 import { loadConfig, type Config } from "../base/config.ts";
 import { Failure } from "../base/failure.ts";
-import { openSigner } from "../keys/signer.ts";
+import { deriveKeyRules, openSigner } from "../keys/signer.ts";
 
 /** The source of a `--gas-key` that Hardhat took from its keystore. It is plain text only in this process. */
 export const FROM_KEYSTORE = "keystore";
@@ -12,17 +12,15 @@ export const FROM_KEYSTORE = "keystore";
  * Opens the key that pays for a command's transactions. Refuses a plain key on the command line, because the list of
  * processes shows it.
  */
-export async function openGasKey(uri: string, command: Command): ReturnType<typeof openSigner> {
+export async function openGasKey(uri: string, command: Command, chainId: number): ReturnType<typeof openSigner> {
   const source = command.getOptionValueSource("gasKey");
   if (source === "cli" && uri.startsWith("plain:"))
     throw new Failure(
       "Config_PlainKey",
       "other users can see a key on the command line; put it in RACKBOND_GAS_KEY, or use the URI of a key file",
     );
-  const { mode, passwordFile } = settings();
-  const isProduction = mode === "production" && source !== FROM_KEYSTORE;
-  const rules = { isProduction, ...(passwordFile === undefined ? {} : { passwordFile }) };
-  return await openSigner(uri, rules, "the gas key");
+  const rules = deriveKeyRules(settings(), chainId);
+  return await openSigner(uri, source === FROM_KEYSTORE ? { ...rules, isProduction: false } : rules, "the gas key");
 }
 
 /** The limits on gas fees for a command's transactions. */

@@ -8,7 +8,7 @@ import { connectFirst } from "../../chain/provider.ts";
 import { Failure } from "../../base/failure.ts";
 import { accountIndex, catchUp } from "../accountIndex.ts";
 import { ReplacingSigner } from "../replacingSigner.ts";
-import { openSigner } from "../../keys/signer.ts";
+import { deriveKeyRules, openSigner } from "../../keys/signer.ts";
 import type { Seen } from "../../audit/inventory.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { INTERFACES, answerOr, answerOrRefusal, contractsAt, send, type Contracts } from "../../protocol/contracts.ts";
@@ -69,13 +69,10 @@ export async function openLotChain(options: AttestOptions): Promise<LotChain | u
     return undefined;
   }
   const config = settings();
-  const { mode, passwordFile } = config;
   const deployment = parseDeployment(await readJson(file, DEPLOYMENT_LIMIT_BYTES));
   const provider = await connectFirst(rpcUrl, deployment);
   const signer =
-    key === undefined
-      ? undefined
-      : await openSigner(key, { isProduction: mode === "production", passwordFile }, "--key");
+    key === undefined ? undefined : await openSigner(key, deriveKeyRules(config, deployment.chainId), "--key");
   const close = async () => {
     await signer?.close();
     provider.destroy();

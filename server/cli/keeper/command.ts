@@ -8,7 +8,7 @@ import { DAY_ERRAND_COUNT } from "../../keeper/compute/errands.ts";
 import { keeperHealth } from "../../keeper/health.ts";
 import { startKeeper } from "../../keeper/keeper.ts";
 import { ReplacingSigner } from "../replacingSigner.ts";
-import { openSigner } from "../../keys/signer.ts";
+import { deriveKeyRules, openSigner } from "../../keys/signer.ts";
 import { watchDeployment } from "../../chain/deploymentWatch.ts";
 import { feeRulesOf } from "../../chain/fees.ts";
 import { watchGas, type GasWatch } from "../../chain/gasWatch.ts";
@@ -69,7 +69,7 @@ async function run(options: Options): Promise<void> {
   const closing = openClosing();
   try {
     const deployment = deploymentOf(config);
-    const rules = { isProduction: config.mode === "production", passwordFile: config.passwordFile };
+    const rules = deriveKeyRules(config, deployment.chainId);
     const key = await openSigner(required(config, "gasKey"), rules, SETTINGS.gasKey.env);
     closing.add(() => key.close());
     const isDryRun = options.dryRun === true;

@@ -92,7 +92,7 @@ async function run(): Promise<void> {
 
 async function startServing(config: Config, closing: Closing): Promise<string> {
   const deployment = deploymentOf(config);
-  const { report, gas } = await openKeys(config, closing);
+  const { report, gas } = await openKeys(config, deployment.chainId, closing);
   const peerFailures = new Map<string | undefined, number>();
   const onNote = ({ line, peerUrl }: DeskNote) => {
     if (peerUrl !== undefined) peerFailures.set(peerUrl, (peerFailures.get(peerUrl) ?? 0) + 1);

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 
 import { chainClock, systemClock, type Clock } from "../../base/clock.ts";
 import type { Closing } from "../../base/closing.ts";
-import { openSigner, type KeySigner } from "../../keys/signer.ts";
+import { deriveKeyRules, openSigner, type KeySigner } from "../../keys/signer.ts";
 import { openIntake, type Intake } from "../../ingest/intake.ts";
 import { openOracleHost, type OracleHost, type OracleHostOptions } from "../../oracle/oracleHost.ts";
 import type { PlaceRules } from "../../oracle/peerPlaces.ts";
@@ -66,8 +66,8 @@ export function neededBy(needed: readonly SettingName[]): readonly SettingName[]
 
 export type OracleKeys = Record<"report" | "gas", KeySigner>;
 
-export async function openKeys(config: Config, closing: Closing): Promise<OracleKeys> {
-  const rules = { isProduction: config.mode === "production", passwordFile: config.passwordFile };
+export async function openKeys(config: Config, chainId: number, closing: Closing): Promise<OracleKeys> {
+  const rules = deriveKeyRules(config, chainId);
   const report = await openSigner(required(config, "reportKey"), rules, SETTINGS.reportKey.env);
   closing.add(() => report.close());
   const gas = await openSigner(required(config, "gasKey"), rules, SETTINGS.gasKey.env);

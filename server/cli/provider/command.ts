@@ -13,7 +13,7 @@ import { isLocalChain } from "../../chain/pace.ts";
 import { connectChain } from "../../chain/provider.ts";
 import { renewRegularly } from "../../chain/wholeHistory.ts";
 import { ReplacingSigner } from "../replacingSigner.ts";
-import { openSigner } from "../../keys/signer.ts";
+import { deriveKeyRules, openSigner } from "../../keys/signer.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { contractsAt } from "../../protocol/contracts.ts";
 import { printable } from "../../protocol/printable.ts";
@@ -78,7 +78,7 @@ async function run(options: Options): Promise<void> {
   const closing = openClosing();
   try {
     const deployment = deploymentOf(config);
-    const rules = { isProduction: config.mode === "production", passwordFile: config.passwordFile };
+    const rules = deriveKeyRules(config, deployment.chainId);
     const key = await openSigner(required(config, "gasKey"), rules, SETTINGS.gasKey.env);
     closing.add(() => key.close());
     const { chainId, startBlock } = deployment;
