@@ -193,6 +193,8 @@ describe("portal: the form of a lease", () => {
     expect(codes({ prepaidMonths: "37" })).to.deep.equal(["prepaidMonths Lease_BadPayment"]);
     expect(codes({ renewalMonths: "1", renewalRent: "0" })).to.deep.equal(["renewalRent Lease_BadExit"]);
     expect(codes({ countries: "DE" })).to.deep.equal(["countries Lease_WrongCountry"]);
-    expect(codes({ sla: [FIELDS.sla[1]!, FIELDS.sla[0]!] })).to.deep.equal(["sla Lease_SlaUnsorted"]);
+    expect(codes({ sla: ["95", "99"].map((availability) => ({ availability, credit: "10" })) })).to.deep.equal([
+      "sla Lease_SlaUnsorted",
+    ]);
   });
 });

@@ -44,12 +44,13 @@ describe("a lessee's commitment", () => {
   });
 
   it("follows the steps of the rent, and prices an outage in the dearest month", () => {
-    expect(commitment({ baseRent: "100", rentSteps: "1:0,3:100,9:110" })).to.include({
+    const sla = [{ availability: "95", credit: "25" }];
+    expect(commitment({ baseRent: "100", rentSteps: "1:0,3:100,9:110", sla })).to.include({
       totalAssets: 6n * 10_000n + 4n * 11_000n,
       outageAssets: 8_250n,
       earliest: null,
     });
-    expect(commitment({ baseRent: "100", sla: [] }).outageAssets).to.equal(10_000n);
+    expect(commitment({ baseRent: "100" }).outageAssets).to.equal(10_000n);
   });
 
   it("has part of a month's rent and the fee for the others, if the notice outlasts the firm months", () => {
