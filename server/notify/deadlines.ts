@@ -75,7 +75,7 @@ export function deadlineNotices(
     facilities: held = [],
   }: Pick<Watched, "api" | "account" | "roles"> & Partial<Pick<Watched, "facilities">>,
 ): Notice[] {
-  const deadline = checkCommand(given, { portal: api.href });
+  const deadline = checkCommand(given, { portal: api.href, account });
   const { deadlineId: id, kind, severity, role, accounts, command, actByAt, dueAt, isOverdue } = deadline;
   // A newer server can have kinds and roles that this program does not know.
   const subject = SUBJECT_OF[kind] as Subject | undefined;

@@ -46,7 +46,7 @@ export function alertNotice(alert: Alert, money: Money): Notice {
       );
     }
     case "BondShort": {
-      const command = ["operator", "bond", "--lot", lotId!, "--own"];
+      const command = ["operator", "bond", "--lot", lotId!];
       const text = `The performance deposit of lot ${lotId} is ${money(alert.assets ?? 0n)} short. ${runText(command)}`;
       return { ...notice("BondShort", text), task: { command, blanks: [] } };
     }

@@ -89,7 +89,8 @@ export function checkCommand(deadline: Deadline, { portal, account }: Asker): De
   // Anybody can make itself a debt of any size, and a portal can say that it concerns the account.
   if (kind === "InvoiceDue" && account !== undefined && !accounts.some((one) => isSame(one, account))) return without;
   if (isClearingStock(deadline, given)) return deadline;
-  const command = kind === "InvoiceDue" ? buildPayment(deadline) : fitForm(deadline, given, portal.replace(/\/$/, ""));
+  const command =
+    kind === "InvoiceDue" ? buildPayment(deadline, account) : fitForm(deadline, given, portal.replace(/\/$/, ""));
   if (command === undefined)
     return { ...without, otherwise: { en: `${otherwise.en} ${LEFT_OUT.en}`, ja: otherwise.ja + LEFT_OUT.ja } };
   // The signers and their term are no ids, so the command itself must compare them with the chain's.
@@ -107,13 +108,21 @@ function isClearingStock({ kind, target }: Deadline, [group, verb, ...ids]: read
   return isCancelling && ids.length > 0 && ids.every((id) => /^0x[0-9a-f]{64}$/.test(id));
 }
 
-/** Pays the invoice that the deadline shows, and only if the chain has the lessee that it shows. */
-function buildPayment({ role, accounts, leaseId, target, what }: Deadline): string[] | undefined {
+/** Pays the invoice that the deadline shows. It names only a lessee that the user has named, never the portal's. */
+function buildPayment({ role, accounts, leaseId, target, what }: Deadline, account?: string): string[] | undefined {
   const [invoice, [lessee, ...others]] = [invoiceNamed(String(target)), accounts];
   if (invoice === undefined || role !== "lessee" || !isValue(lessee) || others.length > 0) return undefined;
   const number = invoiceNumber(invoice.leaseId, invoice.periodIndex);
   if (String(invoice.leaseId) !== leaseId || !what.en.includes(number)) return undefined;
-  return ["lessee", "pay", "--lease", leaseId, "--invoice", number, "--lessee", lessee];
+  return [
+    "lessee",
+    "pay",
+    "--lease",
+    leaseId,
+    "--invoice",
+    number,
+    ...(account === undefined ? [] : ["--lessee", lessee]),
+  ];
 }
 
 function fitForm(deadline: Deadline, given: readonly string[], portal: string): string[] | undefined {

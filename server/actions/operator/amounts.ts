@@ -8,7 +8,6 @@ import { countryName } from "../../wording/countries.ts";
 import type { ActionContext, Effect, Field } from "../action.ts";
 import { amountOf } from "../fields.ts";
 import { amount, figureText, time, type Figure, type Language, type Text } from "../figures.ts";
-import { ticking, type Warning } from "../risks.ts";
 import { demandHeld, holdingOf, unitOf, type Holding } from "../stablecoin/wallet.ts";
 
 // An operator's amounts are large and often final. They are read without guessing.
@@ -78,16 +77,4 @@ export async function coveringHolding(context: ActionContext, token: string, ask
   const held = { ...(await holdingOf(context, token)), ...(await namedUnitOf(context, token)) };
   demandHeld(held, askedUnits, "Operator_LacksAssets");
   return held;
-}
-
-/** A warning if the account pays what `owner` owes. The contracts take anybody's money, also for a mistyped id. */
-export function strangerWarnings({ account }: ActionContext, owner: string): Warning[] {
-  if (owner.toLowerCase() === account.toLowerCase()) return [];
-  return ticking(
-    { en: "I mean to pay for this other account.", ja: "この別のアカウントの分を支払うことを確認しました。" },
-    {
-      en: `You are paying for another account, ${owner}. Check the id.`,
-      ja: `別のアカウント${owner}の分を支払います。IDを確認してください。`,
-    },
-  );
 }

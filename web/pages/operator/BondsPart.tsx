@@ -1,3 +1,5 @@
+import { Button } from "@mantine/core";
+import { Link } from "wouter";
 import type { Bond } from "../../../server/schemas/registry.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
@@ -7,6 +9,7 @@ import { ListTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Empty } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
+import { useOwn } from "../../own.ts";
 import { fleetWords } from "../../parts/fleet/fleetWords.ts";
 import { Mark } from "../../parts/fleet/Mark.tsx";
 import { useMoney } from "../../parts/fleet/money.ts";
@@ -45,18 +48,26 @@ export function BondsPart({ operator }: { operator: string | undefined }) {
   );
 }
 
-/** Pays what is missing of a bond. */
+/** Pays what is missing of a bond. For a lot that was passed on, it opens the form that asks for a limit. */
 export function PostButton({ bond }: { bond: Bond }) {
   const words = useWords(fleetWords);
-  const action = planned(words.postTitle(bond.lotId ?? ""), async (context) => {
+  const lotId = bond.lotId ?? "0";
+  const isPassed = useOwn(
+    ["isPassed", lotId, String(bond.isMet)],
+    async ({ contracts }) => !bond.isMet && (await contracts.registry.tenureOf(lotId)) > 0n,
+  );
+  const action = planned(words.postTitle(lotId), async (context) => {
     const { postBond } = await import("../../../server/actions/operator/bonds.ts");
-    return await postBond.plan(context, { lot: BigInt(bond.lotId ?? 0), own: true });
+    return await postBond.plan(context, { lot: BigInt(lotId) });
   });
-  return (
-    !bond.isMet && (
-      <ActionButton action={action} size="xs" variant="default">
-        {words.post}
-      </ActionButton>
-    )
+  if (bond.isMet) return null;
+  return isPassed === true ? (
+    <Button component={Link} href={`/actions?action=operator+bond&lot=${lotId}`} size="xs" variant="default">
+      {words.post}
+    </Button>
+  ) : (
+    <ActionButton action={action} size="xs" variant="default">
+      {words.post}
+    </ActionButton>
   );
 }

@@ -27,7 +27,7 @@ const FIRST_PAID_COUNT = 6;
 type Owner = { lessee: string } | { lease: string };
 
 /** The invoices of a lessee or a lease: all unpaid ones, the most urgent first, and then the newest that are paid. */
-export function InvoicesPart({ of }: { of: Owner }) {
+export function InvoicesPart({ of, paidFor = "" }: { of: Owner; paidFor?: string }) {
   const words = useWords(leasesWords);
   const moneyOf = useMoneyOf();
   const [paidCount, setPaidCount] = useState(FIRST_PAID_COUNT);
@@ -83,7 +83,10 @@ export function InvoicesPart({ of }: { of: Owner }) {
                 title: words.state,
                 cell: ({ state }) => <Mark tone={TONES[state]}>{words.invoiceStates[state]}</Mark>,
               },
-              { title: "", cell: (row) => <InvoiceActs invoice={row} of={of} /> },
+              {
+                title: "",
+                cell: (row) => <InvoiceActs invoice={row} of={paidFor === "" ? of : { ...of, lessee: paidFor }} />,
+              },
             ]}
           />
         )}

@@ -1,7 +1,8 @@
-import { Group, Stack, Text } from "@mantine/core";
+import { Group, Stack, Text, TextInput } from "@mantine/core";
+import { useState } from "react";
 import { Link } from "wouter";
 import { addMonths } from "../../../server/protocol/calendar.ts";
-import { prepayRent } from "../../../server/actions/lessee/paying.ts";
+import { LESSEE_FIELD, prepayRent } from "../../../server/actions/lessee/paying.ts";
 import { renewLease } from "../../../server/actions/lessee/renewal.ts";
 import { settleLease, terminateLease } from "../../../server/actions/operator/leases.ts";
 import type { Invoice, Lease } from "../../../server/schemas/leases.ts";
@@ -25,6 +26,7 @@ import { ActionForm } from "../../action/ActionForm.tsx";
 import { InvoicesPart } from "./InvoicesPart.tsx";
 import { leasesWords } from "./leasesWords.ts";
 import { useMoneyOf, type Money } from "../fleet/money.ts";
+import { useIsOwn } from "../fleet/whose.ts";
 import { LeaseState } from "./LeasesPart.tsx";
 import { MaintenancePart } from "./MaintenancePart.tsx";
 import { maintenanceWords } from "./maintenanceWords.ts";
@@ -36,6 +38,11 @@ export function LeasePart({ leaseId }: { leaseId: string }) {
   const moneyOf = useMoneyOf();
   const words = useWords(leasesWords);
   const lease = useApiQuery("/v1/leases/:leaseId", { params: { leaseId } });
+  const { language } = useLanguage();
+  const { account } = useWallet();
+  const isOwn = useIsOwn();
+  // A paying agent types the lessee. The page never fills it in, because anybody can send a link to its own lease.
+  const [paidFor, setPaidFor] = useState("");
   return (
     <div data-testid="lease">
       <Answered of={lease}>
@@ -48,12 +55,24 @@ export function LeasePart({ leaseId }: { leaseId: string }) {
               </Text>
               <EarlyEnd lease={data} />
               <Sums lease={data} money={moneyOf(data)} />
+              {account !== undefined && !isOwn(data.lessee) && (
+                <TextInput
+                  mt="md"
+                  maw={440}
+                  label={LESSEE_FIELD.label[language]}
+                  description={LESSEE_FIELD.hint?.[language]}
+                  autoComplete="off"
+                  spellCheck={false}
+                  value={paidFor}
+                  onChange={(event) => setPaidFor(event.currentTarget.value)}
+                />
+              )}
             </Section>
-            <InvoicesPart of={{ lease: leaseId }} />
+            <InvoicesPart of={{ lease: leaseId }} paidFor={paidFor.trim()} />
             {data.settledCount < data.endCount && (
               <Section title={words.prepay} lead={words.prepayLead(moneyOf(data).unit)}>
                 <Stack maw={440} gap="xs">
-                  <ActionForm action={prepayRent} fixed={{ lease: leaseId }} />
+                  <ActionForm action={prepayRent} fixed={{ lease: leaseId, lessee: paidFor }} />
                 </Stack>
               </Section>
             )}
