@@ -11,8 +11,6 @@ export const CAPITAL = {
     "{shareToken} is not a tranche of this deployment. Check the address with `rackbond invest facilities`.",
   Order_OtherAsset: "The order is not in the token of its tranche. Price it in {expectedAsset}.",
   Invest_NotFillable: "The order cannot be filled with this many shares. Take fewer, or choose another order.",
-  Invest_UnknownToken:
-    "This order would give you a token that does not belong to this deployment, and may be an imitation. Check the order and the deployment file.",
   Market_AlreadySet: "The setting has this value already. No action is needed.",
   Market_Exists: "A market with these parameters exists. Use it; its id is {id}.",
   Market_FeeTooHigh: "A market's fee is limited to 25 % of the interest. Choose a lower one.",
