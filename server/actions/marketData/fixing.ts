@@ -1,4 +1,5 @@
 import { answerOrRefusal, type Contracts } from "../../protocol/contracts.ts";
+import { nameFlag } from "../../protocol/losses.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 import {
@@ -80,7 +81,7 @@ export async function fixingsOf(index: Index, valid: readonly SignedQuote[], isJ
       const [rateWad, isNewest] = [medianWad(quotes), dayAt > newestAt];
       const jump = jumpText(rateWad, newestWad, limits);
       if (jump !== undefined && (isNewest ? dayAt - newestAt <= MEMORY_SEC : !isJumpAccepted)) {
-        const remedy = isNewest ? "the index refuses that for 30 days" : "if it is right, add --accept-rate";
+        const remedy = isNewest ? "the index refuses that for 30 days" : `if it is right, add ${nameFlag("rate")}`;
         reasons.set(dayAt, `${jump}; ${remedy}`);
         continue;
       }

@@ -7,12 +7,12 @@ import { Failure } from "../../base/failure.ts";
 import { unreadableText } from "../../base/unreadable.ts";
 import { dayText } from "../../model/risk/figureWords.ts";
 import { DOLLAR } from "../../protocol/currencies.ts";
+import { demandAccepted, type Accepting } from "../../protocol/losses.ts";
 import { counted } from "../../protocol/plural.ts";
 import { demandContract } from "../../protocol/systemContracts.ts";
 import { twoMeanings } from "../../wording/typedAmount.ts";
 import { INDEX_NAME_RULE, indexNamed } from "../../wording/typedIndex.ts";
 import { rateIn } from "../../wording/typedRate.ts";
-import { agrees } from "../asking.ts";
 import { averageOf, MAX_FED_BYTES, newestFedRate, type Average } from "../marketData/fedFile.ts";
 import { visible } from "../printer.ts";
 import type { Governance, Intent } from "./authority.ts";
@@ -38,12 +38,10 @@ export interface ListingFlags {
   readonly baseRate?: bigint;
 }
 
-export interface PublishingFlags {
+export interface PublishingFlags extends Accepting {
   readonly rate?: bigint;
   readonly file?: string;
   readonly average?: Average;
-  readonly dryRun?: boolean;
-  readonly acceptRate?: boolean;
   readonly exactName?: boolean;
 }
 
@@ -100,12 +98,11 @@ export function listing(code: string, token: string, { feed, maxAgeHours, baseRa
 
 /** Publishes the rate of an index. A mistyped name would be a new index, so the rate before is shown. */
 export function publishing(typed: string, flags: PublishingFlags): Intent {
-  const { acceptRate, exactName, dryRun } = flags;
   return async (governance, from) => {
     const rates = demandContract(governance.contracts, "referenceRates");
     const lastOf = (name: string) => rates.rateBefore(encodeBytes32String(name), governance.nowAt + 1);
     const hasRate = async (name: string) => fitsChain(name) && (await lastOf(name)).publishedAt !== 0n;
-    const index = exactName === true ? typed : await spellingOf(typed, hasRate);
+    const index = flags.exactName === true ? typed : await spellingOf(typed, hasRate);
     if (index === undefined || !fitsChain(index)) throw new Failure("Config_Argument", `write ${INDEX_NAME_RULE}`);
     const rateE7 = flags.rate ?? rateInFile(flags, index, governance.nowAt);
     const [indexId, last] = [encodeBytes32String(index), await lastOf(index)];
@@ -118,13 +115,8 @@ export function publishing(typed: string, flags: PublishingFlags): Intent {
       last.publishedAt === 0n
         ? [USUAL_MOST_E7, "unusual for an index"]
         : [USUAL_MOVE_E7, "more than one point from the last rate"];
-    if (acceptRate !== true && (rateE7 > last.rateE7 + usualE7 || rateE7 < last.rateE7 - usualE7)) {
-      const doubt = `${formatUnits(rateE7, 5)} % is ${why}.`;
-      const canAsk = dryRun !== true && process.stdin.isTTY && process.stderr.isTTY;
-      if (canAsk) process.stderr.write(`${doubt}\n`);
-      if (!canAsk || !(await agrees()))
-        throw new Failure("Config_Argument", `${doubt} Nothing was sent. If you mean this rate, add --accept-rate.`);
-    }
+    if (rateE7 > last.rateE7 + usualE7 || rateE7 < last.rateE7 - usualE7)
+      demandAccepted(flags, [{ loss: "rate", en: `${formatUnits(rateE7, 5)} % is ${why}.` }]);
     return await madeOrProposed(governance, from, await rates.publish.populateTransaction(indexId, rateE7));
   };
 }

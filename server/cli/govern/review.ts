@@ -25,6 +25,7 @@ import { contractBy, officeFunctionOf, roleName } from "./names.ts";
 import { isRefusedOpening } from "./newBusiness.ts";
 import { timeText } from "./outline.ts";
 import { readableCall } from "./readableCall.ts";
+import { demandBoundedTerm } from "./renewal.ts";
 import { isRecording } from "./resolution.ts";
 import { actsOf, authorityCallOf, toAuthority, together, type Act } from "./transactions.ts";
 import { demandUnwindable, unwoundBy } from "./unwinding.ts";
@@ -69,6 +70,7 @@ export async function simulate(governance: Governance, from: string, transaction
     if (await isRefusedOpening(governance, act)) demandNewBusiness(governance.deployment);
     if (!isBondCheck(governance.deployment.addresses, act) && !isRecording(governance, act))
       await checkAct(governance, from, act);
+    demandBoundedTerm(governance, act);
     await demandSafeLending(governance, act);
     await demandProperAgent(governance, from, act);
     if (isCreation(governance, act)) {

@@ -7,6 +7,7 @@ import { utcText } from "../../protocol/calendar.ts";
 import { counted } from "../../protocol/plural.ts";
 import { CURVE_LINK_WORDS } from "../../wording/indexWords.ts";
 import { typedDayStart } from "../../wording/typedTime.ts";
+import { withAccepting } from "../accepting.ts";
 import { withKey, withPlace, type PlaceOptions, type SendingOptions } from "../commandContext.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { indented } from "../printer.ts";
@@ -21,7 +22,7 @@ type Lists = ReadonlyMap<string, readonly string[]>;
 /** `rackbond index`: the GPU price index (docs/guide/running/market-data.md). */
 export function indexCommand(): Command {
   const command = new Command("index").description(DESCRIPTIONS.index);
-  withKey(command.command("quote"), "publisher")
+  withAccepting(withKey(command.command("quote"), "publisher"), "rate")
     .description("sign a day's quotes from a price file, as a publisher; this costs no gas")
     .requiredOption("--prices <file>", "CSV file with the columns date, model and price, in dollars for one GPU-hour")
     .option("--out <folder>", "folder for the signed quotes", "quotes")
@@ -29,14 +30,12 @@ export function indexCommand(): Command {
     .option("--model <ours[=theirs]>", "quote only this model, with its name in the file; may be repeated", withPair)
     .option("--where <column=value>", "use only these rows, such as kind=on-demand; may be repeated", withCondition)
     .option("--column <ours=theirs>", 'a column under another name, such as "price=Net"; may be repeated', withTitle)
-    .option("--accept-rate", "sign a price that is far from the newest rate of the index")
     .action((flags: SendingOptions & QuotingFlags, own: Command) =>
       runWithKey(flags, own, {}, (context) => quoteDay(context, flags)),
     );
-  withKey(command.command("fix"), "sender", "rackbond-index.json")
+  withAccepting(withKey(command.command("fix"), "sender", "rackbond-index.json"), "rate")
     .description("fix each of the last 45 days that has enough quotes; anyone may do this")
     .option("--quotes <folder>", "folder with the publishers' signed quotes, also in subfolders", "quotes")
-    .option("--accept-rate", "fix an earlier day although its rate is far from the newest one")
     .action((flags: SendingOptions & FixingFlags, own: Command) =>
       runSending(flags, own, { whose: "sender", isRepeatable: true, json: flatJson }, (context) =>
         fixDays(context, flags),

@@ -5,6 +5,7 @@ import { fixingsOf, limitsOf, refusalOf } from "../../actions/marketData/fixing.
 import { dollarText, fixArguments, type Quote, type SignedQuote } from "../../actions/marketData/quotes.ts";
 import { modelNames } from "../../actions/operator/events.ts";
 import { dayText } from "../../model/risk/figureWords.ts";
+import { isAccepted, type Accepting } from "../../protocol/losses.ts";
 import { counted } from "../../protocol/plural.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 import { plainLines } from "../printer.ts";
@@ -20,9 +21,8 @@ const REFUSALS: Readonly<Record<string, string>> = {
   ComputeIndex_BadSignature: "its signature is wrong; the file was changed, or signed for another deployment",
 };
 
-export interface FixingFlags {
+export interface FixingFlags extends Accepting {
   readonly quotes: string;
-  readonly acceptRate?: boolean;
 }
 
 /** Fixes every recent day for which a folder has enough quotes. A bad file or day does not stop the others. */
@@ -30,7 +30,7 @@ export async function fixDays(context: VerbContext, flags: FixingFlags): Promise
   const { computeIndex } = context.contracts;
   const models = new Map((await modelNames(context)).map((name) => [id(name), name]));
   const { valid, refused, earlyCount } = await openQuotes(context, flags.quotes, models);
-  const { fixings, unfixed } = await fixingsOf(computeIndex, valid, flags.acceptRate);
+  const { fixings, unfixed } = await fixingsOf(computeIndex, valid, isAccepted(flags, "rate"));
   const nameOf = ({ modelId, dayAt }: Pick<Quote, "modelId" | "dayAt">) => `${models.get(modelId)!}, ${dayText(dayAt)}`;
   const notes = [
     ...refused.map(({ file, reason }) => `${file} is not used: ${reason}`),

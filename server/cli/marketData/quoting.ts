@@ -13,6 +13,7 @@ import { dayText } from "../../model/risk/figureWords.ts";
 import { plainName } from "../../protocol/files/table.ts";
 import { FileFault } from "../../protocol/files/text.ts";
 import { GPU_MODELS } from "../../protocol/hardware/gpuModels.ts";
+import { isAccepted, nameFlag, type Accepting } from "../../protocol/losses.ts";
 import { counted } from "../../protocol/plural.ts";
 import { domainOf } from "../../protocol/typed.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
@@ -21,14 +22,13 @@ import type { KeyContext, VerbResult } from "../verb.ts";
 import { MAX_PRICE_BYTES, pricesOf, type ModelPrice, type PriceQuery } from "./priceFile.ts";
 import { quotePath, readQuote, writeQuote } from "./quoteFiles.ts";
 
-export interface QuotingFlags {
+export interface QuotingFlags extends Accepting {
   readonly prices: string;
   readonly out: string;
   readonly day?: bigint;
   readonly model?: PriceQuery["models"];
   readonly where?: PriceQuery["where"];
   readonly column?: PriceQuery["titles"];
-  readonly acceptRate?: boolean;
 }
 
 /** Signs a day's quote for each model in a price file. A model that is held back does not stop the others. */
@@ -63,8 +63,10 @@ export async function quoteDay(context: KeyContext, flags: QuotingFlags): Promis
     const quote = { publisher, modelId: id(model), dayAt, rateWad: price.rateWad };
     const file = quotePath(flags.out, quote);
     const isSigned = existsSync(file);
-    const jump = flags.acceptRate === true ? undefined : jumpText(quote.rateWad, newestWad, limits);
-    const reason = isSigned ? conflictIn(file, quote.rateWad) : jump && `${jump}; if it is right, add --accept-rate`;
+    const jump = isAccepted(flags, "rate") ? undefined : jumpText(quote.rateWad, newestWad, limits);
+    const reason = isSigned
+      ? conflictIn(file, quote.rateWad)
+      : jump && `${jump}; if it is right, add ${nameFlag("rate")}`;
     if (reason !== undefined) {
       heldBack.push({ model, reason });
       continue;
