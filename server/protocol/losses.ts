@@ -6,7 +6,9 @@ import { Refusal } from "./refusal.ts";
 /** Each loss, with the end of the sentence "go on although …". `lowPrice` would get the flag `--accept-low-price`. */
 export const LOSSES = {
   price: "the price is far from the value of what is traded or pledged",
+  providerDown: "the seller's provider, which would let you in, is down",
   rate: "the rate is far from the newest one",
+  otherTenants: "the keys may open the hours of other tenants",
 } as const;
 
 export type Loss = keyof typeof LOSSES;

@@ -4,7 +4,7 @@ import { ZeroAddress } from "ethers";
 import { defineAction, type Action, type Field, type Fields, type Input } from "../../actions/action.ts";
 import { CATALOGUE } from "../../actions/catalogue.ts";
 import { marketOf } from "../../actions/compute/book.ts";
-import { BUY, FILL, ONE_SOURCE, ORDER, purchasePlan } from "../../actions/compute/buying.ts";
+import { BUY, FILL, ONE_SOURCE, ORDER, planBuying, spotPlan } from "../../actions/compute/buying.ts";
 import { GPUS, SERIES, SPAN } from "../../actions/compute/fields.ts";
 import { optional, readFields, switchField } from "../../actions/fields.ts";
 import { codeOf, messageOf } from "../../base/failure.ts";
@@ -31,7 +31,7 @@ import { openAlerts, type Alerts } from "./alerts.ts";
 import { keyOptions, type KeyOptions } from "./identities.ts";
 import { CONDITIONS, MATCH, matched, MODEL, shownMatch } from "./matching.ts";
 import { rent, RENT_FIELDS } from "./rent.ts";
-import { withSellerChecked } from "./seller.ts";
+import { askBastions, withSellerChecked } from "./seller.ts";
 import { settle } from "./settling.ts";
 import { ssh, SSH_FIELDS } from "./ssh.ts";
 import { ALLOCATIONS, allocations, LIST, list, positions, quote, withMarket, type MarketContext } from "./views.ts";
@@ -95,10 +95,9 @@ const BUY_OR_MATCH = defineAction({
     ...CONDITIONS,
   },
   async plan(context, { model, ...input }) {
-    // This verb buys a right, whatever the state of the provider. Its API serves only the matching.
-    if (model === undefined) return await BUY.plan({ ...context, api: undefined }, input);
+    if (model === undefined) return await planBuying(context, input, askBastions(context));
     demand((input.series ?? input.listing) === undefined, "Config_NoSource", ONE_SOURCE);
-    return await purchasePlan(context, await matched(context, { ...input, model }));
+    return await spotPlan(context, await matched(context, { ...input, model }), askBastions(context));
   },
 });
 
