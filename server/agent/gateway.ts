@@ -1,11 +1,13 @@
-import { mkdirSync } from "node:fs";
+import { randomBytes } from "node:crypto";
+import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { openClosing } from "../base/closing.ts";
-import { Failure, messageOf } from "../base/failure.ts";
+import { replaceFileSync } from "../base/disk.ts";
+import { messageOf } from "../base/failure.ts";
 import { takeLock } from "../base/lock.ts";
-import { isOwnHost } from "../base/outbound.ts";
+import { readSecret } from "../keys/secrets.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { epochStartAt } from "../protocol/units.ts";
 import { startGatewayMetrics } from "./gatewayMetrics.ts";
@@ -25,6 +27,7 @@ export interface GatewaySettings {
   readonly nodes: readonly HostedNode[];
   readonly domain: Hex;
   readonly listen: { readonly host: string; readonly port: number };
+  /** Without it, the gateway keeps a token of its own in its folder. */
   readonly token: string | undefined;
   readonly labels: WriteLabels;
   /** With a server to query, the gateway pulls each hour `closeDelaySec` after its end, and accepts no writes. */
@@ -62,18 +65,18 @@ const SYSTEM_CLOCK: GatewayClock = { nowMs: () => Date.now(), tickMs: 500 };
 const BATCH_COUNT = 500;
 const MAX_DELAY_SEC = 72 * 3600;
 
-/** Refuses to listen without a token if other machines could reach the gateway and write what it signs. */
-export function requireToken({ listen, token }: Pick<GatewaySettings, "listen" | "token">): void {
-  if (token !== undefined || isOwnHost(listen.host)) return;
-  const why = `anyone who reaches ${listen.host || "any address"} could send metrics that the gateway signs`;
-  throw new Failure("Config_NoToken", `${why}: set tokenFile in the settings file, or listen on 127.0.0.1`);
+/** The token in the gateway's folder, which the first start makes. */
+function keepToken({ folder, log, prometheus }: GatewaySettings): string {
+  const file = join(folder, "gateway.token");
+  if (!existsSync(file)) replaceFileSync(file, `${randomBytes(32).toString("hex")}\n`);
+  if (prometheus === undefined) log(`Prometheus must write with the bearer token in ${file}`);
+  return readSecret(file, "the token file");
 }
 
 /** Pulls or receives the metrics of several hosts from Prometheus, and signs a reading for each host and epoch. */
 export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK): Promise<RunningGateway> {
   const { folder, log, nodes, domain, maxJournalBytes, prometheus } = settings;
   const isPulling = prometheus !== undefined;
-  if (!isPulling) requireToken(settings);
   const closing = openClosing();
   try {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
@@ -131,7 +134,7 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
       },
       hostnames: [...nodeIds.keys()],
       labels: { ...settings.labels, findHost: (gpuId) => gpuHosts.get(boardNameOf(gpuId, {})) },
-      token: settings.token,
+      token: settings.token ?? keepToken(settings),
       isReadOnly: isPulling,
       nowMs: () => clock.nowMs(),
       log,

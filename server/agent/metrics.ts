@@ -4,6 +4,7 @@ import type { AddressInfo } from "node:net";
 import { Counter, Gauge, Registry } from "prom-client";
 
 import { Failure, codeOf } from "../base/failure.ts";
+import { isForwarded } from "../base/forwarded.ts";
 import { DROP_REASONS, type Drops } from "../protocol/telemetry/drops.ts";
 import type { SenderEvent } from "./sender.ts";
 
@@ -139,6 +140,10 @@ export async function serveStatus(
   const answer = async (request: IncomingMessage, response: ServerResponse) => {
     const path = (request.url ?? "").split("?")[0];
     if (request.method !== "GET") response.writeHead(405, { allow: "GET" }).end();
+    else if (path === "/metrics" && isForwarded(request.headers))
+      response
+        .writeHead(403)
+        .end("ask the agent's own port, or let a proxy with a login leave out the client's address\n");
     else if (path === "/metrics") {
       const body = await text();
       response.writeHead(200, { "content-type": Registry.PROMETHEUS_CONTENT_TYPE }).end(body);

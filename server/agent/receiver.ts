@@ -7,6 +7,7 @@ import { Registry } from "prom-client";
 import { RetryLater } from "../base/retryLater.ts";
 import { closesInTime } from "../base/closing.ts";
 import { codeOf, messageOf } from "../base/failure.ts";
+import { isForwarded } from "../base/forwarded.ts";
 import { MAX_EXPOSITION_CHARS } from "../protocol/telemetry/exposition.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import type { AgentHost } from "./host.ts";
@@ -20,8 +21,8 @@ export interface ReceiverOptions {
   readonly agent: Pick<AgentHost, "take">;
   readonly hostnames: readonly string[];
   readonly labels: WriteLabels;
-  /** The token that senders must show; undefined if only programs on this machine can send. */
-  readonly token: string | undefined;
+  /** The token that senders must show, and whoever asks for the metrics through a proxy. */
+  readonly token: string;
   /** Whether only GET /metrics is served, because the samples come another way. */
   readonly isReadOnly?: boolean;
   readonly nowMs: () => number;
@@ -93,6 +94,7 @@ export async function startReceiver(options: ReceiverOptions): Promise<Receiver>
     busy: 0,
   };
   let atOnce = 0;
+  let hasLoggedToken = false;
 
   const app = Fastify({ bodyLimit: MAX_COMPRESSED_BYTES, requestTimeout: 15_000, connectionTimeout: 60_000 });
   app.server.maxConnections = MAX_CONNECTIONS;
@@ -101,7 +103,8 @@ export async function startReceiver(options: ReceiverOptions): Promise<Receiver>
   app.addContentTypeParser([PROTOBUF, "text/plain"], { parseAs: "buffer" }, (_request, body, done) => done(null, body));
   app.addHook("onRequest", (request, reply, next) => {
     if (request.method === "GET") {
-      next();
+      if (!isForwarded(request.headers) || isAllowed(request, options.token)) next();
+      else void reply.code(403).send("a request through a proxy must show the gateway's bearer token\n");
       return;
     }
     counts.requests++;
@@ -112,6 +115,9 @@ export async function startReceiver(options: ReceiverOptions): Promise<Receiver>
     }
     if (!isAllowed(request, options.token)) {
       counts.refusedRequests++;
+      if (!hasLoggedToken)
+        log("a write with a missing or wrong token was refused; give Prometheus the gateway's token");
+      hasLoggedToken = true;
       void reply.code(401).header("www-authenticate", "Bearer").send("the bearer token is missing or wrong\n");
       return;
     }
@@ -252,8 +258,7 @@ export async function startReceiver(options: ReceiverOptions): Promise<Receiver>
 }
 
 /** Whether a request shows the token. The time of the comparison does not depend on how much of it is right. */
-function isAllowed({ headers }: FastifyRequest, token: string | undefined): boolean {
-  if (token === undefined) return true;
+function isAllowed({ headers }: FastifyRequest, token: string): boolean {
   const digest = (text: string) => createHash("sha256").update(text).digest();
   return timingSafeEqual(digest(headers.authorization ?? ""), digest(`Bearer ${token}`));
 }

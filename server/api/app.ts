@@ -198,7 +198,7 @@ export async function buildIntakeApp(
   await limitLoad(app, config);
   problems(app);
   await openapi(app, VERSION);
-  metricsRoutes(app, requestMetrics(app, VERSION));
+  metricsRoutes(app, config, requestMetrics(app, VERSION));
   const probe = (operationId: string, summary: string) => ({
     config: { rateLimit: false, pressureHandler: () => undefined } as const,
     schema: { operationId, summary, tags: ["service"] },
@@ -251,7 +251,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
     maxCount: config.maxStreams,
     maxPerClient: Math.ceil(config.maxStreams / 10),
   });
-  metricsRoutes(app, metrics(app, { sources, answers: kept, streams, voter, version: VERSION }));
+  metricsRoutes(app, config, metrics(app, { sources, answers: kept, streams, voter, version: VERSION }));
   streamRoutes(app, streams);
   const allowanceOf = nodeBudget(app, sources, config);
   if (options.following !== undefined || options.isOracle === true)

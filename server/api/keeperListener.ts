@@ -8,6 +8,7 @@ import type { KeeperProbe } from "../schemas/status.ts";
 import { limitConnections } from "./connections.ts";
 import type { Api } from "./http.ts";
 import { requestMetrics } from "./metrics.ts";
+import { guardMetrics } from "./routes/metrics.ts";
 import { gasMetrics, type GasFigures } from "./statusMetrics.ts";
 
 // The keeper's port. It answers from memory, so no request reaches the node.
@@ -26,7 +27,7 @@ export interface KeeperFigures {
 }
 
 export interface KeeperListenerOptions {
-  readonly config: Pick<Config, "requestTimeoutMs" | "maxConnections">;
+  readonly config: Pick<Config, "requestTimeoutMs" | "maxConnections" | "forwardedMetrics">;
   readonly probe: () => KeeperProbe;
   readonly figures: () => KeeperFigures;
   readonly gas: () => GasFigures | undefined;
@@ -64,7 +65,7 @@ export function buildKeeperListener({ config, probe, figures, gas }: KeeperListe
     const answer = probe();
     return reply.code(answer.obstacle === null ? 200 : 503).send(answer);
   });
-  app.get("/metrics", async (_request, reply) => {
+  app.get("/metrics", { onRequest: guardMetrics(config) }, async (_request, reply) => {
     const now = figures();
     ready.set(Number(probe().obstacle === null));
     for (const { field, gauge } of gauges) gauge.set(now[field]);

@@ -134,7 +134,8 @@ export const SETTINGS = {
   },
   databaseUrl: {
     env: "DATABASE_URL",
-    description: "PostgreSQL server to use instead of the embedded one",
+    description:
+      "PostgreSQL server to use instead of the embedded one; on another machine, sslmode defaults to verify-full",
     type: { kind: "text", pattern: /^postgres(ql)?:\/\/\S+$/, form: "postgres://user:password@host:port/database" },
     default: undefined,
     secret: true,
@@ -511,6 +512,14 @@ export const SETTINGS = {
       "number of trusted proxies in front of the API; the client's address is then taken from X-Forwarded-For; Google's load balancer counts as two",
     type: integer(0, 8),
     default: 0,
+    secret: false,
+  },
+  forwardedMetrics: {
+    env: "RACKBOND_FORWARDED_METRICS",
+    description:
+      "whether /metrics also answers requests that come through a proxy, which must then keep the public out",
+    type: { kind: "choice", of: ["on", "off"] },
+    default: "off",
     secret: false,
   },
 } as const satisfies Record<string, Setting>;

@@ -10,7 +10,10 @@ const UNCHECKED_SEC = 6 * HOUR_SEC;
 /** What an oracle's metrics say about its archive. The conditions are those of docs/monitoring/alerts.yml. */
 export async function archiveNotices(oracle: URL, nowAt = Date.now() / 1000): Promise<Notice[]> {
   const { status, body } = await sendOutbound(new URL("metrics", oracle), LIMITS);
-  if (status !== 200) throw new Error(`its /metrics answered with status ${status}; name an address that serves them`);
+  if (status !== 200)
+    throw new Error(
+      `its /metrics answered with status ${status}; name its own port, or have it set RACKBOND_FORWARDED_METRICS=on`,
+    );
   const figure = (name: string) => Number(new RegExp(`^rackbond_archive_${name} (\\d+)$`, "m").exec(String(body))?.[1]);
   const checkedAt = figure("checked_time_seconds");
   if (!checkedAt) throw new Error("it checks no archive; name an oracle of 0.4.0 or later whose archiving is on");
