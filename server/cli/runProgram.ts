@@ -2,6 +2,7 @@ import type { Command } from "commander";
 
 import { Failure, messageOf } from "../base/failure.ts";
 import { outliveReaders } from "../base/signals.ts";
+import { printable } from "../protocol/printable.ts";
 import { Refusal } from "../protocol/refusal.ts";
 
 /**
@@ -45,7 +46,9 @@ function exitCodeOf(error: unknown): number {
   if (error instanceof Error && "exitCode" in error) return error.exitCode === 0 ? 0 : EXIT.wrongUse; // commander said why
   // A failure that the API may show to anybody keeps its private details in its cause.
   const details = error instanceof Failure && typeof error.cause === "string" ? ` (${error.cause})` : "";
-  process.stderr.write(`rackbond: ${messageOf(error)}${details}\n`);
+  const isSentence = error instanceof Refusal && "en" in error.facts;
+  const message = isSentence ? printable(`${error.facts["en"]} (${error.code})`) : messageOf(error);
+  process.stderr.write(`rackbond: ${message}${details}\n`);
   return error instanceof Failure && error.code.startsWith("Config_") ? EXIT.wrongUse : EXIT.refused;
 }
 
