@@ -1,5 +1,5 @@
 # Four oracles, the keeper, the API and their PostgreSQL on one machine (docs/guide/running/hosting.md).
-# Make deployment.json with `rackbond deploy --guarded`. The programs read from the chain which modules are open.
+# The database is reached only through the containers' own network, so its addresses turn TLS off.
 # All four archives lie on this machine's disk, or in the one store of ARCHIVE_URL. Keep a backup elsewhere.
 name: rackbond
 
@@ -27,7 +27,13 @@ x-oracle-settings: &oracle-settings # The peer ports are not published, so only 
   RACKBOND_ARCHIVE_REGION: ${ARCHIVE_REGION:-us-east-1}
   RACKBOND_ARCHIVE_KEY_FILE: /dev/shm/rackbond/archive
   RACKBOND_PROXIES: ${PROXIES:-1}
-  BACKUP_EVERY_SEC: ${BACKUP_EVERY_SEC:-}
+  BACKUP_EVERY_SEC: ${BACKUP_EVERY_SEC:-3600}
+
+x-needed-secrets: &needed-secrets # Without this folder, `up` fails instead of making an empty one.
+  type: bind
+  target: /run/secrets/rackbond
+  read_only: true
+  bind: { create_host_path: false }
 
 x-replica: &replica
   <<: *server
@@ -48,7 +54,7 @@ services:
     environment:
       <<: *oracle-settings
       RACKBOND_RPC_URL: ${ORACLE_0_RPC_URL:?set it in .env}
-      DATABASE_URL: postgres://oracle_0@postgres/oracle_0
+      DATABASE_URL: postgres://oracle_0@postgres/oracle_0?sslmode=disable
       RACKBOND_ARCHIVE: ${ARCHIVE_URL:-/var/lib/rackbond/files/archive}${ARCHIVE_URL:+-oracle-0}
     volumes:
       - ./deployment:/etc/rackbond:ro
@@ -64,7 +70,7 @@ services:
     environment:
       <<: *oracle-settings
       RACKBOND_RPC_URL: ${ORACLE_1_RPC_URL:?set it in .env}
-      DATABASE_URL: postgres://oracle_1@postgres/oracle_1
+      DATABASE_URL: postgres://oracle_1@postgres/oracle_1?sslmode=disable
       RACKBOND_ARCHIVE: ${ARCHIVE_URL:-/var/lib/rackbond/files/archive}${ARCHIVE_URL:+-oracle-1}
     volumes:
       - ./deployment:/etc/rackbond:ro
@@ -80,7 +86,7 @@ services:
     environment:
       <<: *oracle-settings
       RACKBOND_RPC_URL: ${ORACLE_2_RPC_URL:?set it in .env}
-      DATABASE_URL: postgres://oracle_2@postgres/oracle_2
+      DATABASE_URL: postgres://oracle_2@postgres/oracle_2?sslmode=disable
       RACKBOND_ARCHIVE: ${ARCHIVE_URL:-/var/lib/rackbond/files/archive}${ARCHIVE_URL:+-oracle-2}
     volumes:
       - ./deployment:/etc/rackbond:ro
@@ -96,7 +102,7 @@ services:
     environment:
       <<: *oracle-settings
       RACKBOND_RPC_URL: ${ORACLE_3_RPC_URL:?set it in .env}
-      DATABASE_URL: postgres://oracle_3@postgres/oracle_3
+      DATABASE_URL: postgres://oracle_3@postgres/oracle_3?sslmode=disable
       RACKBOND_ARCHIVE: ${ARCHIVE_URL:-/var/lib/rackbond/files/archive}${ARCHIVE_URL:+-oracle-3}
     volumes:
       - ./deployment:/etc/rackbond:ro
@@ -125,13 +131,13 @@ services:
     command: [api]
     ports: ["127.0.0.1:3000:3000"]
     environment: &api-settings
-      BACKUP_EVERY_SEC: ${BACKUP_EVERY_SEC:-}
+      BACKUP_EVERY_SEC: ${BACKUP_EVERY_SEC:-3600}
       RACKBOND_KEEPER_URL: http://keeper:3002
       RACKBOND_RPC_URL: ${API_RPC_URL:?set it in .env}
       RACKBOND_PUBLIC_URL: ${PUBLIC_URL:?set it in .env}
       RACKBOND_SESSION_KEY_FILE: /dev/shm/rackbond/session
       RACKBOND_PROXIES: ${PROXIES:-1}
-      DATABASE_URL: postgres://api@postgres/api
+      DATABASE_URL: postgres://api@postgres/api?sslmode=disable
       RACKBOND_ARCHIVE: ${ARCHIVE_URL:-/var/lib/rackbond/files/archive}${ARCHIVE_URL:+-oracle-0}
       RACKBOND_ARCHIVE_REGION: ${ARCHIVE_REGION:-us-east-1}
       RACKBOND_ARCHIVE_KEY_FILE: /dev/shm/rackbond/archive
@@ -145,7 +151,9 @@ services:
   # It reads the first oracle's folder, and asks the portal for hours that have moved to a bucket.
   prove:
     <<: *program
-    profiles: [prove]
+    extends:
+      file: switch.yaml
+      service: ${PROVE:?set it to on or off in .env. Unless somebody runs prove, a false report becomes final}
     command: >-
       every ${PROVE_EVERY_SEC:-14400} prove --state /var/lib/rackbond/data/prove.json
       --allow-private --files /var/lib/rackbond/files ${PUBLIC_URL}
@@ -156,16 +164,18 @@ services:
       test: [CMD, test, "!", -e, /var/lib/rackbond/data/failed]
     volumes:
       - ./deployment:/etc/rackbond:ro
-      - ./secrets/prove:/run/secrets/rackbond:ro
+      - { <<: *needed-secrets, source: ./secrets/prove }
       - prove:/var/lib/rackbond/data
       - files-0:/var/lib/rackbond/files:ro
 
   notify:
     <<: *program
-    profiles: [notify]
+    extends:
+      file: switch.yaml
+      service: ${NOTIFY:?set it to on or off in .env. Without notify, nobody hears of a fault}
     command: notify --config /dev/shm/rackbond/notify.json --state /var/lib/rackbond/data/notify.json
     volumes:
-      - ./secrets/notify:/run/secrets/rackbond:ro
+      - { <<: *needed-secrets, source: ./secrets/notify }
       - notify:/var/lib/rackbond/data
 
   intake-0:
@@ -174,7 +184,7 @@ services:
     environment:
       <<: *intake-settings
       RACKBOND_RPC_URL: ${ORACLE_0_RPC_URL:?set it in .env}
-      DATABASE_URL: postgres://oracle_0@postgres/oracle_0
+      DATABASE_URL: postgres://oracle_0@postgres/oracle_0?sslmode=disable
     volumes:
       - ./deployment:/etc/rackbond:ro
       - ./secrets/oracle-0/pgpass:/run/secrets/rackbond/pgpass:ro
@@ -185,7 +195,7 @@ services:
     environment:
       <<: *intake-settings
       RACKBOND_RPC_URL: ${ORACLE_1_RPC_URL:?set it in .env}
-      DATABASE_URL: postgres://oracle_1@postgres/oracle_1
+      DATABASE_URL: postgres://oracle_1@postgres/oracle_1?sslmode=disable
     volumes:
       - ./deployment:/etc/rackbond:ro
       - ./secrets/oracle-1/pgpass:/run/secrets/rackbond/pgpass:ro
@@ -196,7 +206,7 @@ services:
     environment:
       <<: *intake-settings
       RACKBOND_RPC_URL: ${ORACLE_2_RPC_URL:?set it in .env}
-      DATABASE_URL: postgres://oracle_2@postgres/oracle_2
+      DATABASE_URL: postgres://oracle_2@postgres/oracle_2?sslmode=disable
     volumes:
       - ./deployment:/etc/rackbond:ro
       - ./secrets/oracle-2/pgpass:/run/secrets/rackbond/pgpass:ro
@@ -207,7 +217,7 @@ services:
     environment:
       <<: *intake-settings
       RACKBOND_RPC_URL: ${ORACLE_3_RPC_URL:?set it in .env}
-      DATABASE_URL: postgres://oracle_3@postgres/oracle_3
+      DATABASE_URL: postgres://oracle_3@postgres/oracle_3?sslmode=disable
     volumes:
       - ./deployment:/etc/rackbond:ro
       - ./secrets/oracle-3/pgpass:/run/secrets/rackbond/pgpass:ro
@@ -215,7 +225,7 @@ services:
   api-replica:
     <<: *replica
     command: [api]
-    environment: { <<: *api-settings, BACKUP_EVERY_SEC: "" }
+    environment: { <<: *api-settings, BACKUP_EVERY_SEC: "off" }
     volumes:
       - ./deployment:/etc/rackbond:ro
       - ./secrets/api:/run/secrets/rackbond:ro

@@ -32,7 +32,7 @@ if [ -f /run/secrets/rackbond/archive ]; then
 fi
 
 # Backups run beside the service, because no second container may open its data. Replicas take turns at one folder.
-if [ -n "${BACKUP_EVERY_SEC:-}" ]; then
+if [ "${BACKUP_EVERY_SEC:-off}" != off ]; then
   require_seconds BACKUP_EVERY_SEC "$BACKUP_EVERY_SEC"
   install -d -m 0700 /backup/scheduled
   while sleep "$BACKUP_EVERY_SEC" && kill -0 $$ 2>/dev/null; do

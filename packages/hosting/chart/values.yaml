@@ -3,7 +3,7 @@
 # The image of the container recipe, in your registry. Required.
 image: ""
 imagePullSecrets: []
-# The ConfigMap with deployment.json, methodology.json and oracles.json, as `rackbond deploy --guarded` writes them.
+# The ConfigMap with deployment.json, methodology.json and oracles.json, as `rackbond deploy` writes them.
 deploymentConfigMap: rackbond-deployment
 # A class of a CSI driver; empty for the cluster's default.
 storageClass: ""
@@ -62,7 +62,8 @@ keeper:
 
 # Searches the reports for faults, and sends the proofs with a gas key of its own.
 prove:
-  enabled: false
+  # true or false. Required.
+  enabled:
   secret: prove
   everySec: 14400
   # Addresses that serve the published files. Empty: api.publicUrl, and the `url` of each of the oracles.
@@ -75,15 +76,16 @@ prove:
 
 # Its Secret holds notify.json, and the files that this names.
 notify:
-  enabled: false
+  # true or false. Required.
+  enabled:
   secret: notify
   dataSize: 1Gi
   resources: { requests: { cpu: 50m, memory: 128Mi } }
   settings: {}
 
-# With `everySec`, each oracle and the API keep a backup up to date on a volume of their own.
+# Each oracle and the API keep a backup up to date on a volume of their own. `everySec: 0` turns that off.
 backup:
-  everySec: 0
+  everySec: 3600
   size: 20Gi
   # Choose a class that does not share its disks with the other volumes. Empty: the same class.
   storageClass: ""

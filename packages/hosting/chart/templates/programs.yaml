@@ -20,6 +20,8 @@
 {{- $all := concat $secrets (list .Values.keeper.secret .Values.api.secret) }}
 {{- $prove := .Values.prove | default dict }}
 {{- $notify := .Values.notify | default dict }}
+{{- if not (kindIs "bool" $prove.enabled) }}{{ fail "set prove.enabled to true or false. Unless somebody runs prove, a false report becomes final" }}{{ end }}
+{{- if not (kindIs "bool" $notify.enabled) }}{{ fail "set notify.enabled to true or false. Without notify, nobody hears of a fault" }}{{ end }}
 {{- range list $prove $notify }}{{ if .enabled }}{{ $all = append $all .secret }}{{ end }}{{ end }}
 {{- if ne (len $all) (len (uniq $all)) }}{{ fail "a key must not run twice: give each program its own secret" }}{{ end }}
 
