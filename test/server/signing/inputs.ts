@@ -119,10 +119,8 @@ export const EXEMPT_INPUTS: Readonly<Record<string, readonly string[]>> = {
   "Only cards that the chain's signers have signed count, and the case of operator register changes them.": [
     "operator agents --api",
   ],
-  "It signs nothing. The portal says which node a host or a GPU is, and so can choose another host of the same lot.": [
-    "seal share --api",
-    "seal reading --api",
-  ],
+  "It signs nothing. The portal says which node a host or a GPU is, and so can choose another host of the same lot, or hide a change of its lessee.":
+    ["seal share --api", "seal reading --api"],
   "It hands over a text whose hash is on the chain already, and signs nothing.": ["auditor publish --api"],
   "The portal's answers lead only to alerts.": ["provider run --config"],
 };
