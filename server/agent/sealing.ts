@@ -107,7 +107,7 @@ function requireKeys({ nodes, folder }: SealingSettings): void {
     const other = nodes.length > 1 ? `, or leave this host open with "seal": false` : "";
     throw new Failure(
       "Config_Seal",
-      `the file of keys ${why}; make the node's key with rackbond seal share --hosts ${nodeId}${other}`,
+      `the file of keys ${why}; make the node's key with rackbond seal share --hosts ${nodeId} --months all${other}`,
     );
   }
 }

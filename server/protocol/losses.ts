@@ -9,6 +9,17 @@ export const LOSSES = {
   providerDown: "the seller's provider, which would let you in, is down",
   rate: "the rate is far from the newest one",
   otherTenants: "the keys may open the hours of other tenants",
+  lowPrice: "the hardware is sold for less than was raised for it",
+  breach: "the lot breaks a covenant of its facility or its lease",
+  earlyInterest: "the loan's interest starts long before its planned closing",
+  waitingRent: "the price of the call leaves out rent that is collected already",
+  unbackedLoan: "the loan's shares may be worth less than its debt",
+  oldOrders: "earlier orders can be filled again at their old prices",
+  unusedAddress: "the receiver's address has never been used on this chain",
+  brokenLease: "the lot's lease loses its GPUs",
+  uncheckedLot: "the lot is frozen or has no attestation",
+  noHandover: "the roles are not handed over, or an account holds more power than the hand-over gives",
+  unbondedOracles: "an oracle lacks its bond, or can take it away",
 } as const;
 
 export type Loss = keyof typeof LOSSES;

@@ -59,7 +59,16 @@ describe("a sealed lot", function () {
     const secret = join(stage.folder, `lot-${LOT}.secret`);
     files.secret = readFileSync(secret, "utf8");
     await page.locator("input[type=file]").setInputFiles(secret);
-    const share = () => saved("Download the viewing keys");
+    const download = page.getByRole("button", { name: "Download the viewing keys" });
+    const tick = page.getByRole("checkbox", { name: "other tenants" });
+    const share = async () => {
+      if (await tick.isVisible()) await tick.check();
+      return await saved("Download the viewing keys");
+    };
+    expect(await download.isDisabled(), "no month is chosen").to.equal(true);
+    await page.getByLabel("First month").fill(monthOf(BigInt(epoch) + 62n * 24n));
+    await tick.waitFor();
+    expect(await download.isDisabled(), "a coming month can have another tenant").to.equal(true);
     await page.getByLabel("First month").fill(monthOf(BigInt(epoch) - 31n * 24n));
     files.otherMonth = await share();
     await page.getByLabel("First month").fill(monthOf(BigInt(epoch)));

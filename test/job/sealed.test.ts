@@ -159,7 +159,7 @@ describe("sealed lots", function () {
       return out;
     };
     await run("seal secret --lot 1 --out lot.secret");
-    await run("seal share --keys lot.secret --hosts 1 --out seal.keys");
+    await run("seal share --keys lot.secret --hosts 1 --months all --out seal.keys");
     writeFileSync(join(folder, "node.pem"), key.export({ type: "pkcs8", format: "pem" }), { mode: 0o600 });
     writeFileSync(join(folder, "devices"), `${[...identityLines([{ name, nodeId }])].join("\n")}\n`);
 
@@ -198,7 +198,9 @@ describe("sealed lots", function () {
     const energyMJ = /\b2000000\b/; // five seconds at 400 W
     const auditing = `audit --deployment deployment.json --rpc ${chain.url} --files ${urls[0]} --allow-private`;
     expect(agent.printed.said + (await run(auditing))).to.not.match(energyMJ);
-    await run(`seal share --keys lot.secret --months 2026-01 --api ${urls[0]} --out auditor.keys`);
+    await run(
+      `seal share --keys lot.secret --months 2026-01 --api ${urls[0]} --out auditor.keys --accept-other-tenants`,
+    );
     await run(`${auditing} --viewing-key auditor.keys --opened opened.csv`);
     expect(readFileSync(join(folder, "opened.csv"), "utf8")).to.match(energyMJ);
   });

@@ -125,7 +125,7 @@ describe("sealed agents and oracles as processes", function () {
     const { hostname, gpus } = hostOf(node);
     const pem = nodeKeyOf("stage", hostname).key.export({ type: "pkcs8", format: "pem" });
     writeFileSync(at(`node-${node}.pem`), pem, { mode: 0o600 });
-    await run(`seal share --keys lot.secret --hosts ${node} --out seal-${node}.keys`);
+    await run(`seal share --keys lot.secret --hosts ${node} --months all --out seal-${node}.keys`);
     const scraped = { count: 0 };
     const exporter = await serve((_, response) => {
       const labels = `{UUID="${gpus[0]!.uuid}",pod="job"}`;
@@ -165,7 +165,9 @@ describe("sealed agents and oracles as processes", function () {
     closing.add(() => reached.close());
 
     await run("seal secret --lot 1 --out lot.secret");
-    await run(`seal share --keys lot.secret --months 2026-01 --api ${oracles[3]!.url} --out auditor.keys`);
+    await run(
+      `seal share --keys lot.secret --months 2026-01 --api ${oracles[3]!.url} --out auditor.keys --accept-other-tenants`,
+    );
     const agents = [await startAgent(1), await startAgent(2)];
     for (const { running } of agents) await running.ready(/metrics are served/);
     for (const hour of [0, 1]) {
@@ -205,7 +207,7 @@ describe("sealed agents and oracles as processes", function () {
 
   it("open a month for an auditor, a host for a tenant, and one reading for an arbiter", async () => {
     const secret = `--keys lot.secret --api ${oracles[3]!.url}`;
-    await run(`seal share ${secret} --hosts 1 --months 2026-01 --out tenant.keys`);
+    await run(`seal share ${secret} --hosts 1 --months 2026-01 --out tenant.keys --accept-other-tenants`);
     await run(`seal reading ${secret} --gpu ${hostOf(2).gpus[0]!.uuid} --hour 2026-01-01T00:00 --out arbiter.keys`);
     const counts = [await openedCount("auditor", 3), await openedCount("tenant", 3), await openedCount("arbiter", 3)];
     expect(counts).to.deep.equal([4, 2, 1]);

@@ -7,22 +7,26 @@ import { syncFolderSync } from "../../base/disk.ts";
 import { Failure, codeOf, messageOf } from "../../base/failure.ts";
 import { readViewingKeys } from "../../keys/viewingKeys.ts";
 import { someOf } from "../../protocol/files/records.ts";
+import { demandAccepted, isAccepted, type Accepting } from "../../protocol/losses.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { MAX_KEY_FILE_BYTES, keyFileText } from "../../protocol/sealed/keyFile.ts";
 import { LEAST_HIDING_HOSTS, newSecret, scopeOf, type ViewingKeys } from "../../protocol/sealed/keys.ts";
 import { keysFor, lotIdsOf, narrowKeys } from "../../protocol/sealed/narrow.ts";
 import { withKey } from "../../protocol/sealed/seal.ts";
 import { monthIn } from "../../wording/typedTime.ts";
+import { withAccepting } from "../accepting.ts";
 import { apiOption, usingDefaultApiIf } from "../apiOption.ts";
 import { hourIn } from "../auditor/command.ts";
 import { wholeNumber } from "../commandContext.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
-import { isId, nodesNamed, readingOfGpu, type HostChoice } from "./lookup.ts";
+import { doubtTenants, isId, nodesNamed, readingOfGpu, type HostChoice } from "./lookup.ts";
 
 interface Files {
   readonly keys: string;
   readonly out: string;
 }
+
+type ShareFlags = Files & HostChoice & Accepting & { readonly lot?: bigint; readonly months: readonly string[] };
 
 /** As many keys of months as always fit into a file that can be read again. */
 const MAX_KEY_COUNT = MAX_KEY_FILE_BYTES / 128;
@@ -42,25 +46,26 @@ export function sealCommand(): Command {
       save(out, newSecret(lot), `the secret of lot ${lot}. Back it up: it cannot be made again`);
       note(`fewer than ${LEAST_HIDING_HOSTS} sealed hosts in a lot hide little, because their totals are public`);
     });
-  command
+  const sharing = command
     .command("share")
     .description("write the viewing keys of hosts or months, for an agent, a tenant or an auditor")
     .requiredOption(...KEYS)
     .option("--lot <id>", "id of the lot, if the file has keys of several", lotIn)
     .option(
       "--hosts <list>",
-      "node ids or hostnames, comma-separated, or all; with --months the default is all",
+      "node ids or hostnames, comma-separated, or all; for listed months all by default",
       listIn,
     )
-    .option("--months <list>", "months in UTC, as 2026-11,2026-12; default: all, future ones too", monthsIn)
+    .requiredOption("--months <list>", "months in UTC, as 2026-11,2026-12; or all, for a host's own agent", monthsIn)
     .option("--devices <file>", "the lot's list of GPUs (CSV), which has the hostnames")
-    .addOption(apiOption("which lists the nodes; needed unless all hosts are given by id"))
+    .addOption(apiOption("which lists the lot's nodes and leases"))
     .requiredOption(...OUT)
     .hook(
       "preAction",
-      usingDefaultApiIf((own) => own.opts<HostChoice>().hosts?.every(isId) !== true),
+      usingDefaultApiIf((own) => own.opts<ShareFlags>().hosts?.every(isId) !== true || needsLeases(own.opts())),
     )
     .action(share);
+  withAccepting(sharing, "otherTenants");
   command
     .command("reading")
     .description("write the key of one host's reading of one hour, for an arbiter")
@@ -73,10 +78,13 @@ export function sealCommand(): Command {
   return command;
 }
 
-async function share(given: Files & HostChoice & { lot?: bigint; months?: string[] }): Promise<void> {
-  const { months } = given;
+const isForAgent = ({ months }: ShareFlags) => months.includes("all");
+const needsLeases = (given: ShareFlags) => !isForAgent(given) && !isAccepted(given, "otherTenants");
+
+async function share(given: ShareFlags): Promise<void> {
+  const months = isForAgent(given) ? undefined : given.months;
   if (given.hosts === undefined && months === undefined)
-    throw new Failure("Config_Missing", "say what the keys open: set --hosts, --months or both");
+    throw new Failure("Config_Missing", "--months all makes the key of a host's own agent; name the host with --hosts");
   const keys = readViewingKeys(given.keys);
   const lotIds = lotIdsOf(keys);
   if (given.lot === undefined && lotIds.length > 1)
@@ -86,6 +94,7 @@ async function share(given: Files & HostChoice & { lot?: bigint; months?: string
   if (nodeIds.length * (months?.length ?? 1) > MAX_KEY_COUNT)
     throw new Failure("Config_Invalid", `a file may have ${MAX_KEY_COUNT} keys; name fewer months or hosts`);
   const shared = derivedFrom(given.keys, () => narrowKeys(keys, { lotId, nodeIds, months }));
+  if (needsLeases(given)) demandAccepted(given, await doubtTenants(lotId, given.months, given.api));
   const when = months === undefined ? "every month, future ones too" : someOf(months);
   save(given.out, shared, `opens lot ${lotId}; nodes: ${someOf(nodeIds.map(String))}; ${when}`);
 }
@@ -146,7 +155,9 @@ function listIn(text: string, before: string[] = []): string[] {
 }
 
 function monthsIn(text: string, before?: string[]): string[] {
-  const months = listIn(text, before).map(monthIn);
-  if (!months.every((month) => month !== undefined)) throw new InvalidArgumentError("write each month as YYYY-MM");
+  const items = listIn(text, before);
+  const months = items.join() === "all" ? items : items.map(monthIn);
+  if (!months.every((month) => month !== undefined))
+    throw new InvalidArgumentError("write each month as YYYY-MM, or only all");
   return [...new Set(months)];
 }

@@ -4,7 +4,11 @@ import { dirname, resolve } from "node:path";
 import { apiAt, printable } from "../../base/apiClient.ts";
 import { Failure } from "../../base/failure.ts";
 import { unreadableText } from "../../base/unreadable.ts";
-import type { LotDetail } from "../../schemas/api.ts";
+import type { LotDetail, Summary } from "../../schemas/api.ts";
+import type { Lease } from "../../schemas/leases.ts";
+import { someOf } from "../../protocol/files/records.ts";
+import type { Stop } from "../../protocol/losses.ts";
+import { findSharedMonths } from "../../protocol/sealed/tenants.ts";
 import type { DeviceProof } from "../../protocol/telemetry/proof.ts";
 import type { NodeRecord } from "../../schemas/registry.ts";
 import { LEAST_HIDING_HOSTS } from "../../protocol/sealed/keys.ts";
@@ -12,7 +16,7 @@ import { identityAnchor } from "../../protocol/telemetry/identity.ts";
 import { parseReading, type Reading } from "../../protocol/telemetry/reading.ts";
 import { readDeviceList } from "../operator/deviceList.ts";
 
-// Finds the nodes and the readings that `rackbond seal` makes keys for. Nothing here sees a key.
+// Finds the nodes, the tenants and the readings that `rackbond seal` makes keys for. Nothing here sees a key.
 
 export interface HostChoice {
   readonly hosts?: readonly string[];
@@ -54,6 +58,25 @@ export async function nodesNamed(
     const why = isId(host) || keyHash !== undefined ? "is no node of the lot's operator" : `is not in ${devices}`;
     throw new Failure("Config_Hosts", `${printable(host)} ${why}; correct --hosts`);
   });
+}
+
+/** The stop for keys of these months, unless the portal shows that one lessee has the lot throughout them. */
+export async function doubtTenants(lotId: bigint, months: readonly string[], api: string | undefined): Promise<Stop[]> {
+  const stopFor = (why: string): Stop[] => [
+    {
+      loss: "otherTenants",
+      en: `A key opens whole months and cannot be taken back, so these keys may show the hours of other tenants. ${why}`,
+    },
+  ];
+  if (api === undefined) return stopFor(`Give --api, so that the leases of lot ${lotId} can be checked.`);
+  const portal = apiAt(api);
+  const { lastEpoch } = await portal.request<Summary>("GET", "v1/summary");
+  const leases = await portal.list<Lease>("v1/leases", "after", { lot: String(lotId) });
+  const shared = findSharedMonths(months, leases, lastEpoch);
+  if (shared.length === 0) return [];
+  return stopFor(
+    `Lot ${lotId} is not known to have one and the same lessee throughout ${someOf(shared)}. Name other months, or give single hours with rackbond seal reading.`,
+  );
 }
 
 /** The hash of each host's node key, by hostname. */

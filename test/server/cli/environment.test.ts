@@ -30,7 +30,9 @@ describe("options from the environment", () => {
     ["auditor hour --proof proof.json", undefined],
     [`auditor hour --proof proof.json --api ${OTHER}`, OTHER],
     ["seal share --keys a --out b --months 2026-11", PORTAL],
-    ["seal share --keys a --out b --hosts 1,2", undefined],
+    ["seal share --keys a --out b --hosts 1,2 --months 2026-11", PORTAL],
+    ["seal share --keys a --out b --hosts 1,2 --months 2026-11 --accept-other-tenants", undefined],
+    ["seal share --keys a --out b --hosts 1,2 --months all", undefined],
   ] as const)
     it(`${line} asks ${api ?? "no portal"}`, async () => {
       expect((await optionsOf(line))["api"]).to.equal(api);

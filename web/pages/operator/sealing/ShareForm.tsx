@@ -1,13 +1,13 @@
 import { useMutation } from "@tanstack/react-query";
-import { Button, MultiSelect, Radio, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
+import { Button, Checkbox, MultiSelect, Radio, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
 import { useState } from "react";
 import type { NodeRecord } from "../../../../server/schemas/registry.ts";
 import { Refusal } from "../../../../server/protocol/refusal.ts";
 import { keyFileText, MAX_KEY_FILE_BYTES } from "../../../../server/protocol/sealed/keyFile.ts";
-import { monthOf, type ViewingKeys } from "../../../../server/protocol/sealed/keys.ts";
+import type { ViewingKeys } from "../../../../server/protocol/sealed/keys.ts";
 import { narrowKeys, type Grant } from "../../../../server/protocol/sealed/narrow.ts";
-import { useApiQuery } from "../../../api/api.tsx";
-import { Hint } from "../../../components/Hint.tsx";
+import { findSharedMonths } from "../../../../server/protocol/sealed/tenants.ts";
+import { useApiQuery, useWholeList } from "../../../api/api.tsx";
 import { Fault } from "../../../components/Warning.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
@@ -36,11 +36,17 @@ export function ShareForm({ lotId, nodes, keys }: ShareFormProps) {
   const lastEpoch = useApiQuery("/v1/summary").data?.lastEpoch;
   const [recipient, setRecipient] = useState<(typeof RECIPIENTS)[number]>("auditor");
   const [chosenIds, setChosenIds] = useState<string[]>([]);
+  const leases = useWholeList("/v1/leases", "after", { query: { lot: lotId, limit: 200 } });
   const [typed, setTyped] = useState<{ first?: string; last?: string }>({});
-  const first = typed.first ?? (typeof lastEpoch === "string" ? monthOf(BigInt(lastEpoch)) : "");
+  const [acceptedFor, setAcceptedFor] = useState<string>();
+  const first = typed.first ?? "";
   const span = { first, last: typed.last ?? first };
   const months = recipient === "agent" ? undefined : monthsFrom(span.first, span.last);
   const nodeIds = (recipient === "auditor" ? nodes.map(({ nodeId }) => nodeId) : chosenIds).map(BigInt);
+  // Leases that could not be read show no tenant, so their months need the tick too.
+  const sharedMonths = findSharedMonths(months ?? [], leases.data ?? [], lastEpoch ?? null);
+  const choice = [lotId, recipient, nodeIds, months].join(" ");
+  const isStopped = sharedMonths.length > 0 && acceptedFor !== choice;
   const isTooLarge = nodeIds.length * (months?.length ?? 1) * LINE_BYTES > MAX_KEY_FILE_BYTES;
   const fault =
     recipient !== "agent" && months === undefined ? words.badMonths : isTooLarge ? words.tooMany : undefined;
@@ -96,11 +102,18 @@ export function ShareForm({ lotId, nodes, keys }: ShareFormProps) {
           ))}
         </SimpleGrid>
       )}
-      <Hint>{words.forGood}</Hint>
+      {sharedMonths.length > 0 && (
+        <Checkbox
+          label={words.acceptOtherTenants}
+          description={words.otherTenants(sharedMonths.join(", "))}
+          checked={!isStopped}
+          onChange={() => setAcceptedFor(isStopped ? choice : undefined)}
+        />
+      )}
       <div>
         <Button
           loading={isPending}
-          disabled={keys === undefined || nodeIds.length === 0 || fault !== undefined}
+          disabled={keys === undefined || nodeIds.length === 0 || fault !== undefined || isStopped}
           onClick={() => mutate()}
         >
           {words.download}

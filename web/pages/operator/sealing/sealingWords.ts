@@ -26,7 +26,9 @@ export const sealingWords = withLabels({
     first: "First month (UTC)",
     last: "Last month (UTC)",
     badMonths: `Enter 1 to ${MAX_MONTH_COUNT} months, written like 2026-12.`,
-    forGood: "A key cannot be taken back, and it opens whole months.",
+    acceptOtherTenants: "I accept that these keys may show the hours of other tenants.",
+    otherTenants: (months: string) =>
+      `A key opens whole months and cannot be taken back. This lot is not known to have one and the same lessee throughout ${months}.`,
     download: "Download the viewing keys",
     saved: (file: string, count: string) => `${file} has ${counted(count, "key")}.`,
     uncovered: (scope: string) => `The keys above do not open ${scope}. Open this lot's secret.`,
@@ -54,7 +56,9 @@ export const sealingWords = withLabels({
     first: "最初の月（UTC）",
     last: "最後の月（UTC）",
     badMonths: `1〜${MAX_MONTH_COUNT}か月の期間を、2026-12の形式で入力してください。`,
-    forGood: "渡した鍵は取り消せません。閲覧できる範囲は月単位です。",
+    acceptOtherTenants: "この鍵で他のテナントの利用状況も閲覧できる可能性があることを了承します。",
+    otherTenants: (months: string) =>
+      `鍵で閲覧できる範囲は月単位で、渡した鍵は取り消せません。${months}の全期間を通じて、このロットの借り手が同一であることを確認できません。`,
     download: "閲覧鍵をダウンロード",
     saved: (file: string, count: string) => `${file}には${count}個の鍵があります。`,
     uncovered: (scope: string) => `上の鍵では${scope}を閲覧できません。このロットのシークレットを開いてください。`,
