@@ -24,7 +24,12 @@ const CURVE_AGE_SEC = YEARS_SEC;
 
 const RECAST = "the purchase runs as a loan, because a purchase can list no rent that follows the market";
 /** Only the issuer's commands refuse these, so their effect can be simulated. */
-const CREATABLE: readonly string[] = ["Deal_LowCallPrices", "Deal_NeedlessAcceptance"];
+const CREATABLE: readonly string[] = [
+  "Deal_LowCallPrices",
+  "Deal_StaleCallPrices",
+  "Deal_UselessCallPrices",
+  "Deal_NeedlessAcceptance",
+];
 
 /** More than any party spends, in any token. */
 export const POCKET_ASSETS = 10n ** 36n;

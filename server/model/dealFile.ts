@@ -65,9 +65,22 @@ export function rentOf(deal: Pick<Deal, "currency">, lease: DealLease, monthInde
   return (amountOf(deal, lease.rent ?? "0") * BigInt(step?.rentBps ?? BPS)) / BPS;
 }
 
-/** The rent that is added to the price of a lease's option: that of the last month, which a purchase cuts off. */
+/** The months that a lessee cannot leave. */
+export function countFirmMonths({ exit, months }: DealLease): number {
+  return exit?.firmMonths ?? months;
+}
+
+/** The part of a month's rent that no credit can take away. */
+export function measureFirmBps({ sla, efficiencyCreditBps = 0 }: DealLease): number {
+  return Math.max(0, 10_000 - Math.max(0, ...sla.map(({ creditBps }) => creditBps)) - efficiencyCreditBps);
+}
+
+/**
+ * The rent that is added to the price of a lease's option: that of the last month, which a purchase cuts off. A lease
+ * with an exit has its price as it is written.
+ */
 export function optionRentOf(deal: Pick<Deal, "currency" | "ownership">, lease: DealLease): bigint {
-  const isAdded = deal.ownership !== undefined && assetsOf(lease.purchase ?? "0") > 0n;
+  const isAdded = deal.ownership !== undefined && lease.exit === undefined && assetsOf(lease.purchase ?? "0") > 0n;
   return isAdded ? rentOf(deal, lease, lease.months - 1) : 0n;
 }
 

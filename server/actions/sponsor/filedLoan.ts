@@ -10,7 +10,10 @@ import { chainTimeAt, type ActionContext } from "../action.ts";
 
 // Recognises an application that was made from a running lease, by writing its deal file again from the chain.
 
-type Filed = Pick<Application, "asset" | "lotIds" | "lessees"> & { readonly deal: Deal; readonly file: string };
+type Filed = Pick<Application, "asset" | "lotIds" | "lessees" | "dealRules"> & {
+  readonly deal: Deal;
+  readonly file: string;
+};
 
 interface LoanFile {
   readonly about?: string;
@@ -22,9 +25,13 @@ interface LoanFile {
 /** These fields follow the rent index, the exchange rate and the auditors, so they change while an application is open. */
 const MOVING = ["residualBps", "cost", "currency", "evidenceClass"];
 
-function isAlike(...both: [unknown, unknown]): boolean {
+/** Up to version 0.10.0, a file had none of these terms of a lease, and told of an exit in other words. */
+const NEWER = ["exit", "renewal", "efficiencyCreditBps", "about"];
+
+function isAlike({ dealRules = 0 }: Filed, ...both: [unknown, unknown]): boolean {
+  const ignored = [...MOVING, ...(dealRules < 4 ? NEWER : [])];
   const [one, other] = both.map((part) =>
-    JSON.stringify(part, (key, value: unknown) => (MOVING.includes(key) ? undefined : value)),
+    JSON.stringify(part, (key, value: unknown) => (ignored.includes(key) ? undefined : value)),
   );
   return one === other;
 }
@@ -61,9 +68,9 @@ export async function filedLoanOf(context: ActionContext, dossier: Filed) {
     operatingCosts: file.operatingCosts ?? {},
   };
   const again = loanFileOf(leased, closing, choices) as LoanFile;
-  const leaseOf = ({ about, lots }: LoanFile) => [about, lots[0]!.lease];
-  if (lessees[0] !== clauses.lessee || !isAlike(leaseOf(file), leaseOf(again))) return undefined;
+  const leaseOf = ({ about, lots }: LoanFile) => ({ about, lease: lots[0]!.lease });
+  if (lessees[0] !== clauses.lessee || !isAlike(dossier, leaseOf(file), leaseOf(again))) return undefined;
   // Up to version 0.5.0, a proposal had no limit on later leases.
-  const isAsProposed = isAlike({ ...file, letting: file.letting ?? again.letting }, again);
+  const isAsProposed = isAlike(dossier, { ...file, letting: file.letting ?? again.letting }, again);
   return { leased, closing, choices, file, isAsProposed };
 }

@@ -4,7 +4,6 @@ import { Command, InvalidArgumentError, Option } from "commander";
 
 import { codeOf, Failure, messageOf } from "../../base/failure.ts";
 import { unreadableText } from "../../base/unreadable.ts";
-import { checkCallPrices } from "../../model/call/dealTable.ts";
 import { staleWarningsOf } from "../../model/deal/assumptions.ts";
 import { dayOf } from "../../model/deal/dates.ts";
 import { hasDraws } from "../../model/deal/draws.ts";
@@ -38,7 +37,7 @@ export function dealCommand(): Command {
     .addOption(
       new Option(
         "--call-prices",
-        "write the proposed table of call prices into the file, in place of any other",
+        "write the proposed table of call prices into the file, in place of one that is not marked as agreed",
       ).conflicts(["template", "schema", "check"]),
     )
     .addOption(
@@ -94,10 +93,7 @@ function check(file: string, isJson: boolean): void {
   const review = drawn ?? reviewOf(json);
   const { faults, deal, summary, notes, yieldToWorst, issueNotes = {}, refusals = [], acceptedRisks = [] } = review;
   const deals = drawn?.deals ?? (deal ? [deal] : []);
-  const warnings = deals.map((one) => [
-    ...staleWarningsOf(one, dayOf(Date.now() / 1000)),
-    ...checkCallPrices(one).map(({ en }) => en),
-  ]);
+  const warnings = deals.map((one) => staleWarningsOf(one, dayOf(Date.now() / 1000)));
   for (const text of mergeTexts(warnings)) process.stderr.write(`Warning: ${text}\n`);
   const isSound = faults.length === 0;
   const knownIssues = [...new Set(deals.flatMap(findKnownIssues))].sort((one, other) => one - other);

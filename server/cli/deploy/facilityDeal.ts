@@ -7,6 +7,7 @@ import { Failure, messageOf } from "../../base/failure.ts";
 import { readJsonFile } from "../../base/jsonFile.ts";
 import { listAcceptedRisks } from "../../model/deal/acceptedRisks.ts";
 import { withoutAssumptions } from "../../model/deal/assumptions.ts";
+import { NEW_DEAL } from "../../model/deal/reading.ts";
 import { demandNoRefusal, judgeTerms } from "../../model/deal/refusals.ts";
 import { parseMarked } from "../../model/dealFigures.ts";
 import { parseDeal, type Deal } from "../../model/dealFile.ts";
@@ -21,6 +22,10 @@ export function dealHashOf(file: string): string {
 
 export function readDealFile(file: string): Deal {
   return withoutAssumptions(parsed(file).content);
+}
+
+export function readLotAges(file: string): number[] {
+  return parsed(file).content.lots.map(({ ageMonths = 0 }) => ageMonths);
 }
 
 /** Reads a deal that is about to be signed, and prints its notes, because its author may not have run the check. */
@@ -46,7 +51,7 @@ export function demandDirectCreation(deal: Deal): void {
 
 function parsed(file: string) {
   try {
-    return parseDeal(basename(file), readDealJson(file));
+    return parseDeal(basename(file), readDealJson(file), NEW_DEAL);
   } catch (error) {
     throw new Failure("Config_Deal", `cannot use the deal ${file}: ${messageOf(error)}; see: rackbond deal --check`);
   }

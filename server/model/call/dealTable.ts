@@ -30,21 +30,13 @@ export function explainUselessTable({ ownership, callableMonth }: Deal): Bilingu
   return undefined;
 }
 
-/** Warns of a table that is useless, or stale and too high. One that is missing or too low is refused. */
-export function checkCallPrices(deal: Deal): Bilingual[] {
-  const useless = explainUselessTable(deal);
-  if (deal.callPricesBps === undefined) return [];
-  if (useless !== undefined) return [useless];
+/** The price of a table that is furthest above the proposed one, if some are above it and none is below. */
+export function findHighestPrice(deal: Deal): { day: string; has: number; wanted: number } | undefined {
   const entries = compareWithProposal(deal);
-  const widest = entries.at(-1);
-  if (widest === undefined || widest.excess <= ROUNDING_BPS || entries[0]!.excess < -ROUNDING_BPS) return [];
-  const [day, has, wanted] = [widest.day, percent(widest.has), percent(widest.wanted)];
-  return [
-    {
-      en: `The table of call prices does not follow from the deal's present terms. It differs most from ${day}, with ${has} instead of ${wanted}. Unless the parties agreed on these prices, write it again with \`rackbond deal --call-prices\`.`,
-      ja: `償還価格表が現在の案件の条件と一致しません。差が最も大きいのは${day}からで、${wanted}のところが${has}です。当事者が合意した価格でなければ、\`rackbond deal --call-prices\` で作成し直してください。`,
-    },
-  ];
+  const highest = entries.at(-1);
+  return highest !== undefined && highest.excess > ROUNDING_BPS && entries[0]!.excess >= -ROUNDING_BPS
+    ? highest
+    : undefined;
 }
 
 /** The price of a table that is furthest below the proposed one, if any is below it. */

@@ -9,14 +9,19 @@ import { parseDeal, type Deal } from "../dealFile.ts";
 import { calendarOf, later } from "../dealTerms.ts";
 import { creationWarningsOf, withoutAssumptions } from "./assumptions.ts";
 import { raiseEndOf } from "./raiseEnd.ts";
-import type { ReadingRules } from "./reading.ts";
+import { NEW_DEAL, type ReadingRules } from "./reading.ts";
 import { demandNoRefusal, listRefusals } from "./refusals.ts";
 import { parseWithRepeats } from "./repeats.ts";
 
 /** A stored application keeps the deal that its file gave when it was submitted. */
 export function rulesOf({ dealRules }: Pick<Application, "dealRules">): ReadingRules {
   const edition = dealRules ?? 0;
-  return { isOlder: dealRules === undefined, repaysBeforeRent: edition < 3, hasLowFloor: edition < 4 };
+  return {
+    isOlder: dealRules === undefined,
+    repaysBeforeRent: edition < 3,
+    hasLowFloor: edition < 4,
+    limitsLeases: edition >= 4,
+  };
 }
 
 /** The deal in the text of an application, as the contracts will have it. */
@@ -38,9 +43,10 @@ export function assumptionWarningsIn(text: string, rules?: ReadingRules) {
   return creationWarningsOf(writtenDealIn(text, rules));
 }
 
-function writtenDealIn(text: string, rules?: ReadingRules): Deal {
+/** The deal in that text, with the terms that only its credit report follows. */
+export function writtenDealIn(text: string, rules = NEW_DEAL): Deal {
   try {
-    return parseDeal("deal", rules?.isOlder ? JSON.parse(text) : parseWithRepeats(text), rules).content;
+    return parseDeal("deal", rules.isOlder ? JSON.parse(text) : parseWithRepeats(text), rules).content;
   } catch (error) {
     throw new Refusal("Application_BadDeal", { faults: (error as Error).message.slice(0, 2_000) });
   }

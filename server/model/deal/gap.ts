@@ -1,8 +1,9 @@
 import { ZeroAddress } from "ethers";
 
+import { min, minus, sum } from "../../protocol/bigints.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
 import { BPS } from "../../protocol/units.ts";
-import { amountOf, rentOf, type Deal, type DealLease } from "../dealFile.ts";
+import { amountOf, countFirmMonths, measureFirmBps, rentOf, type Deal, type DealLease } from "../dealFile.ts";
 import { calendarOf, facilityTermsOf, later } from "../dealTerms.ts";
 import { measureOfferedGap, type Offer } from "../debtLimits.ts";
 import type { Gap } from "../loanGap.ts";
@@ -34,13 +35,17 @@ export function makeOffer(written: Deal): Offer {
     lots: deal.lots.map((lot, index) => {
       const aged = { ...lot, ageMonths: agedLots[index]!.ageMonths ?? 0 };
       const lease = listed.find((one) => one.lot === index);
-      const rents = lease === undefined ? [] : listFirmRents(deal, lease);
+      const boundMonths = lease === undefined ? [] : listRents(deal, lease);
+      const [priceAssets, feeAssets] = [
+        amountOf(deal, lease?.purchase ?? "0"),
+        amountOf(deal, lease?.exit?.fee ?? "0"),
+      ];
       return {
         bookAssetsAt: (timeAt) => BigInt(Math.floor(bookOf(deal, aged, Number(timeAt)))),
-        rents,
-        boundMonths: rents,
+        rents: lease === undefined ? [] : keepFirm(lease, boundMonths, feeAssets),
+        boundMonths,
         isRated: lease?.unrated !== true,
-        optionAssets: amountOf(deal, lease?.purchase ?? "0") || undefined,
+        optionAssets: priceAssets === 0n ? undefined : minus(priceAssets, feeAssets),
       };
     }),
     unpaidSec: BigInt(Math.max(0, ...listed.map(({ dueDays, cureDays }) => dueDays + cureDays)) * DAY_SEC),
@@ -51,11 +56,20 @@ export function makeOffer(written: Deal): Offer {
   };
 }
 
-function listFirmRents(deal: Deal, lease: DealLease) {
+/** The rent of each month after its largest credits, with the months of a renewal. */
+function listRents(deal: Deal, lease: DealLease) {
   const startAt = later(calendarOf(deal).startAt, lease.startMonth);
-  const firmBps = BPS - BigInt(Math.max(0, ...lease.sla.map(({ creditBps }) => creditBps)));
-  return Array.from({ length: lease.months }, (_, month) => ({
-    endAt: BigInt(later(startAt, month + 1)),
-    assets: (rentOf(deal, lease, month) * firmBps) / BPS,
-  }));
+  const { months: addedCount = 0, rentBps = 0 } = lease.renewal ?? {};
+  return Array.from({ length: lease.months + addedCount }, (_, month) => {
+    const assets = (rentOf(deal, lease, month) * (month < lease.months ? BPS : BigInt(rentBps))) / BPS;
+    return { endAt: BigInt(later(startAt, month + 1)), assets: (assets * BigInt(measureFirmBps(lease))) / BPS };
+  });
+}
+
+/** The months that a lessee cannot leave, and then the cheaper of leaving and staying. */
+function keepFirm(lease: DealLease, rents: ReturnType<typeof listRents>, feeAssets: bigint) {
+  const loose = rents.slice(countFirmMonths(lease), lease.months);
+  const firmFeeAssets = (feeAssets * BigInt(measureFirmBps(lease))) / BPS;
+  const assets = min(firmFeeAssets, sum(loose.map((month) => month.assets)));
+  return [...rents.slice(0, countFirmMonths(lease)), ...(loose[0] ? [{ ...loose[0], assets }] : [])];
 }

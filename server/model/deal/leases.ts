@@ -54,11 +54,16 @@ export function leaseTermsOf(deal: Deal, lease: DealLease, place: LeasePlace): L
       minPeriodCount: lease.months - (unitsOf(lease.purchase) === "0" ? 0 : 1),
       // A notice of any length could be timed to end an hour into that month.
       noticeSec: lastRentAssets === 0n ? 0 : NO_NOTICE_SEC,
-      renewalPeriodCount: 0,
-      renewalRentBps: 0,
+      renewalPeriodCount: lease.renewal?.months ?? 0,
+      renewalRentBps: lease.renewal?.rentBps ?? 0,
       // Values ignore the notice. With this fee they count the last rent as firm.
       terminationFeeAssets: String(lastRentAssets),
       purchaseAssets: String(BigInt(unitsOf(lease.purchase)) + lastRentAssets),
+      ...(lease.exit && {
+        minPeriodCount: lease.exit.firmMonths,
+        noticeSec: lease.exit.noticeDays * DAY_SEC,
+        terminationFeeAssets: unitsOf(lease.exit.fee),
+      }),
     },
     tripleNet: lease.tripleNet,
     relatedParty: false,
@@ -70,10 +75,7 @@ export function leaseTermsOf(deal: Deal, lease: DealLease, place: LeasePlace): L
   };
 }
 
-/**
- * A deal file has no field for an exit, so the file of an operator's loan tells of one in its `about`. This finds that
- * sentence, without its full stop, for the places that show the lease's term.
- */
+/** Up to version 0.10.0, the file of an operator's loan told of an exit only in this sentence of its `about`. */
 export function statedExitOf({ about }: Pick<Deal, "about">): string | undefined {
   return /The lessee may leave from \d{4}-\d\d-\d\d, which simulations of this deal leave out/.exec(about)?.[0];
 }

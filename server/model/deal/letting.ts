@@ -12,7 +12,7 @@ import type { Deal, DealLease, DealLetting, DealLot } from "./types.ts";
 /** 5 % a year is $0.20 an hour for a GPU that cost $35,000, so an old lot can still be let. */
 export const USUAL_LETTING: DealLetting = { minRentBps: 500, maxUnpaidDays: 90, maxMonths: 0 };
 /**
- * How long a later lease may outlast a deal that the tools write. A lease can hold off the facility's close, but a lot
+ * How long a later lease may outlast a deal. A lease can hold off the facility's close, but a lot
  * that falls idle at the end must have a year to find a usual lease of three.
  */
 export const EXTRA_MONTHS = 48;
@@ -40,7 +40,9 @@ export function dealLettingOf(
     // Half leaves room for the exchange rate, since a lot's cost is in dollars.
     minRentBps = reading.assume("/letting/minRentBps", Math.min(USUAL_LETTING.minRentBps, Math.floor(rentBps / 2))),
     maxUnpaidDays = reading.assume("/letting/maxUnpaidDays", Math.max(USUAL_LETTING.maxUnpaidDays, unpaidDays)),
-    extraMonths,
+    extraMonths = reading.limitsLeases
+      ? Math.max(EXTRA_MONTHS, ...leases.map(({ renewal }) => renewal?.months ?? 0))
+      : undefined,
     maxMonths = extraMonths === undefined
       ? USUAL_LETTING.maxMonths
       : Math.min(MAX_MONTHS, ownMonthsOf(deal, endAt) + extraMonths),

@@ -11,7 +11,12 @@ export interface ReadingRules {
   readonly repaysBeforeRent?: boolean;
   /** As up to version 0.10.0, an auction's floor is a tenth of its first price unless the file says otherwise. */
   readonly hasLowFloor?: boolean;
+  /** Later leases are limited even if the file says nothing of them. Facilities up to version 0.10.0 had no such limit. */
+  readonly limitsLeases?: boolean;
 }
+
+/** How a file is read from which a facility may be created. */
+export const NEW_DEAL: ReadingRules = { limitsLeases: true };
 
 /**
  * What is found while a deal file is read. A path here uses each field's first name; faults and figures get the names
@@ -31,6 +36,7 @@ export class Reading {
   readonly isOlder: boolean;
   readonly repaysBeforeRent: boolean;
   readonly hasLowFloor: boolean;
+  readonly limitsLeases: boolean;
   readonly #written = new Map<string, { name: string; value: unknown }>();
   readonly #faulty: string[] = [];
 
@@ -39,6 +45,7 @@ export class Reading {
     this.isOlder = isOlder;
     this.repaysBeforeRent = isOlder || repaysBeforeRent;
     this.hasLowFloor = this.repaysBeforeRent || hasLowFloor;
+    this.limitsLeases = rules.limitsLeases ?? false;
     this.decimalMarks = decimalMarks;
   }
 

@@ -1,7 +1,7 @@
 import { Refusal } from "../../protocol/refusal.ts";
-import { findLowestPrice } from "../call/dealTable.ts";
+import { explainUselessTable, findHighestPrice, findLowestPrice } from "../call/dealTable.ts";
 import { yieldToWorstOf } from "../call/dealWorst.ts";
-import { amountOf, type Deal } from "../dealFile.ts";
+import { amountOf, measureFirmBps, type Deal } from "../dealFile.ts";
 import { judgeDebt } from "../debtLimits.ts";
 import { MAX_RATIO_BPS } from "./fields.ts";
 import { percent } from "./figureTexts.ts";
@@ -22,6 +22,7 @@ export function judgeTerms(deal: Deal): Refusal[] {
     ...judgeOwner(deal),
     ...judgeAuction(deal),
     ...(deal.ownership === "purchase" ? [...judgeLeases(deal), ...judgeTable(deal)] : []),
+    ...judgeStaleTable(deal),
   ];
 }
 
@@ -65,7 +66,7 @@ function judgeAuction({ auction: { days, floorBps } }: Deal): Refusal[] {
 
 function judgeLeases({ lots, leases }: Deal): Refusal[] {
   const isFirm = (index: number) =>
-    leases.some(({ lot, pricing, sla }) => lot === index && pricing === "TakeOrPay" && sla.length === 0);
+    leases.some((one) => one.lot === index && one.pricing === "TakeOrPay" && measureFirmBps(one) === 10_000);
   const names = lots.flatMap(({ name }, index) => (isFirm(index) ? [] : name));
   return names.length === 0 ? [] : [refuseLooseRent(names)];
 }
@@ -105,6 +106,28 @@ function judgeTable(deal: Deal): Refusal[] {
     new Refusal("Deal_LowCallPrices", {
       en: `The table of call prices is below the proposed one, most from ${low.day}, with ${has} instead of ${wanted}. The equity's yield to worst is ${worst}${accepted ? `, below the accepted ${accepted}` : ""}. Write the proposed table with \`rackbond deal --call-prices\`. To keep this one, write ${field} into the deal file and submit it as an application; its prospectus then states that yield first.`,
       ja: `償還価格表が提案された表を下回っています。差が最も大きいのは${low.day}からで、${wanted}のところが${has}です。劣後持分の最低利回りは${worst}です${accepted ? `（承諾済みの値は${accepted}）` : ""}。\`rackbond deal --call-prices\` で提案された表を書き込んでください。この表のまま進めるには、案件ファイルに${field}と記載して申請してください。目論見書の冒頭にその利回りが記載されます。`,
+    }),
+  ];
+}
+
+/** A table that a change of the deal has left behind can make its sponsor pay what nobody meant. */
+function judgeStaleTable(deal: Deal): Refusal[] {
+  if (deal.callPricesBps === undefined || deal.callPricesAgreed === true) return [];
+  const useless = explainUselessTable(deal);
+  if (useless !== undefined)
+    return [
+      new Refusal("Deal_UselessCallPrices", {
+        en: `${useless.en} If the parties agreed on this table, write "callPricesAgreed": true instead.`,
+        ja: `${useless.ja}当事者が合意した表であれば、"callPricesAgreed": trueと記載してください。`,
+      }),
+    ];
+  const high = findHighestPrice(deal);
+  if (high === undefined) return [];
+  const [has, wanted] = [percent(high.has), percent(high.wanted)];
+  return [
+    new Refusal("Deal_StaleCallPrices", {
+      en: `The table of call prices does not follow from the deal's present terms. It differs most from ${high.day}, with ${has} instead of ${wanted}. Write it again with \`rackbond deal --call-prices\`. If the parties agreed on these prices, write "callPricesAgreed": true into the deal file.`,
+      ja: `償還価格表が現在の案件の条件と一致しません。差が最も大きいのは${high.day}からで、${wanted}のところが${has}です。\`rackbond deal --call-prices\` で作成し直してください。当事者が合意した価格であれば、案件ファイルに"callPricesAgreed": trueと記載してください。`,
     }),
   ];
 }

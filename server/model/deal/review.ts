@@ -9,7 +9,7 @@ import { exposureNotesOf } from "./exposures.ts";
 import { applying } from "./figureTexts.ts";
 import type { IssueNotes } from "./knownIssues.ts";
 import { buyOutNote, noteBalloon } from "./ownership.ts";
-import type { ReadingRules } from "./reading.ts";
+import { NEW_DEAL, type ReadingRules } from "./reading.ts";
 import { listRefusals } from "./refusals.ts";
 import { readWritten, resolveDeal } from "./resolve.ts";
 import { summaryLines } from "./summary.ts";
@@ -55,7 +55,7 @@ function statedPathsOf(json: unknown, rules?: ReadingRules): Set<string> {
 }
 
 /** The check of a deal file, as the command line and the portal show it. */
-export function reviewOf(json: unknown, rules?: ReadingRules): Review {
+export function reviewOf(json: unknown, rules = NEW_DEAL): Review {
   const resolved = resolveDeal(json, rules);
   const { deal, reading, timetable } = resolved;
   if (reading.faults.length > 0) return { faults: reading.faults, deal: undefined, summary: [], notes: [] };

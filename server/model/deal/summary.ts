@@ -91,7 +91,7 @@ function lotLines(deal: Deal, index: number): string[] {
 }
 
 function leaseTexts(deal: Deal, lease: DealLease): string[] {
-  const { lessee, rent, gpuHourRate = "0", months, steps, sla, deposit, purchase = "0" } = lease;
+  const { lessee, rent, gpuHourRate = "0", months, steps, sla, deposit, purchase = "0", exit, renewal } = lease;
   const dayIn = (month: number) => dayOf(later(later(noonOf(deal.startOn), lease.startMonth), month));
   const hours = BigInt(deal.lots[lease.lot]!.gpuCount) * MONTH_HOURS;
   const price =
@@ -109,8 +109,14 @@ function leaseTexts(deal: Deal, lease: DealLease): string[] {
     `Rent is due within ${counted(lease.dueDays, "day")}; late rent costs ${percent(lease.lateFeeBps)} a year, and is a default after ${counted(lease.cureDays, "day")}`,
     `Deposit: ${assetsOf(deposit) === 0n ? "none" : money(deposit)}`,
     `Credits for downtime: ${credits.join(", ") || "none"}`,
+    lease.efficiencyCreditBps !== undefined &&
+      `Credits for efficiency: at most ${percent(lease.efficiencyCreditBps)} of the rent`,
+    exit &&
+      `Exit: the lessee may leave from ${dayIn(exit.firmMonths)}, with ${counted(exit.noticeDays, "day")} of notice and ${assetsOf(exit.fee) === 0n ? "no fee" : `${money(exit.fee)} for each month that it cuts off`}. Later months count as sales by the hour`,
+    renewal &&
+      `Renewal: the lessee may add ${counted(renewal.months, "month")} at ${percent(renewal.rentBps)} of the rent`,
     assetsOf(purchase) > 0n &&
-      `Purchase option: the lessee may buy the lot as the last month begins, for ${money(purchase)}${lastRent === 0n ? "" : ` and that month's ${tokens(deal, lastRent)}`}`,
+      `Purchase option: the lessee may buy the lot ${exit ? `from ${dayIn(exit.firmMonths)}` : "as the last month begins"}, for ${money(purchase)}${lastRent === 0n ? "" : ` and that month's ${tokens(deal, lastRent)}`}`,
   );
 }
 

@@ -89,6 +89,7 @@ export async function leasedLotOf(
       lateFeeBps: Number(terms.payment.lateFeeBps),
       cureDays: Math.ceil(Number(terms.payment.cureSec) / DAY_SEC),
       tripleNet: terms.tripleNet,
+      ...(Number(terms.efficiency.maxBps) > 0 && { efficiencyCreditBps: Number(terms.efficiency.maxBps) }),
       ...(BigInt(terms.documentHash) !== 0n && { documentHash: terms.documentHash }),
       sla: sla.map((step) => ({ availabilityBps: Number(step.availabilityBps), creditBps: Number(step.creditBps) })),
     },

@@ -47,7 +47,7 @@ export interface LeasedLot {
   readonly lease: Letting;
   readonly clauses: Pick<
     DealLease,
-    "lessee" | "bucket" | "lateFeeBps" | "cureDays" | "tripleNet" | "sla" | "documentHash"
+    "lessee" | "bucket" | "lateFeeBps" | "cureDays" | "tripleNet" | "sla" | "efficiencyCreditBps" | "documentHash"
   >;
   /** The lessee's deposit. */
   readonly depositAssets: bigint;
@@ -103,8 +103,10 @@ export function loanFileOf(leased: LeasedLot, closing: Closing, choices: LoanCho
   const { lotId, lot, currency, collateral, lease, clauses } = leased;
   const written = (assets: bigint) => decimalOf(assets / 10n ** BigInt(currency.decimals - 6));
   const { rentAssets, steps, isLowered } = rentsFrom(lease, closing.first);
-  const { purchaseAssets, renewalPeriodCount } = lease.terms.exit;
-  // The draw tests the whole lease with its renewal, which the file does not show.
+  const { purchaseAssets, renewalPeriodCount, minPeriodCount, noticeSec, terminationFeeAssets } = lease.terms.exit;
+  const firmMonths = Math.max(0, minPeriodCount - closing.first);
+  const addedCount = countRenewable(lease);
+  // The draw tests the whole lease with its renewal, beyond the months that a file can have.
   const unwrittenMonths = lease.terms.periodCount + renewalPeriodCount - closing.first - monthsLeftOf(lease, closing);
   return {
     name: `loan-on-lot-${lotId}`,
@@ -133,6 +135,12 @@ export function loanFileOf(leased: LeasedLot, closing: Closing, choices: LoanCho
           dueDays: Math.ceil(Number(lease.dueSec) / DAY_SEC),
           deposit: written(leased.depositAssets),
           ...(purchaseAssets > 0n && { purchase: written(purchaseAssets) }),
+          ...(firmMonths < monthsLeftOf(lease, closing) && {
+            exit: { firmMonths, noticeDays: countNoticeDays(noticeSec), fee: written(terminationFeeAssets) },
+          }),
+          ...(addedCount > 0 && {
+            renewal: { months: addedCount, rentBps: Number(lease.terms.exit.renewalRentBps) },
+          }),
         },
       },
     ],
@@ -154,6 +162,16 @@ export function monthsLeftOf({ periodCount }: Letting, { first }: Closing): numb
   return Math.min(120, periodCount - first);
 }
 
+/** The months that a lessee can still add. */
+export function countRenewable({ terms, periodCount }: Letting): number {
+  return Math.max(0, terms.periodCount + terms.exit.renewalPeriodCount - periodCount);
+}
+
+/** A notice as a file has it, in whole days and at most the longest that a lessee can give. */
+export function countNoticeDays(noticeSec: bigint | number): number {
+  return Math.min(366, Math.floor(Number(noticeSec) / DAY_SEC));
+}
+
 /** The rents to come. A step soon after the closing is too steep for a file, which then has the lowest rent throughout. */
 function rentsFrom(lease: Letting, first: number) {
   const rents = Array.from({ length: Math.min(120, lease.periodCount - first) }, (_, at) => rentAt(lease, first + at));
@@ -166,7 +184,7 @@ function rentsFrom(lease: Letting, first: number) {
     : { rentAssets: rents.reduce(min), steps: [], isLowered: true };
 }
 
-/** What lenders must know of the lease, and no field of a deal file says. */
+/** What lenders must know of the lease, in words. */
 function aboutOf(
   { lotId, leaseId, lease, currency, isRated }: LeasedLot,
   { first }: Closing,
@@ -177,8 +195,7 @@ function aboutOf(
   return [
     `The operator of lot ${lotId} borrows against it and months ${first + 1} to ${lease.periodCount} of lease ${leaseId}.`,
     !isRated && "The lessee is unrated or related, so its rent does not raise the collateral's value on the chain.",
-    minPeriodCount < lease.periodCount &&
-      `The lessee may leave from ${firmUntil}, which simulations of this deal leave out.`,
+    minPeriodCount < lease.periodCount && `The lessee may leave from ${firmUntil}.`,
     purchaseAssets > 0n &&
       `The lessee may buy the lot for ${groupedOf(purchaseAssets / 10n ** BigInt(currency.decimals - 6))} ${currency.code} from ${firmUntil}. That price then replaces the lot and its rent.`,
     isLowered && "The rent changes in steps, and is written at its lowest.",

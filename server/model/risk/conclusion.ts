@@ -217,7 +217,7 @@ export function gridTable(deal: Deal, report: CreditReport): BookletTable {
   const isAssumed = (row: number) => rows[row]!.use === deal.operation.allocatedBps / 10_000;
   return {
     title: `Lowest cover by price and use${isOnPayingMonths ? ", on the months that pay" : ""}`,
-    lead: `On the agreed schedule; the bills do not fall.${isFirm ? " Take-or-pay rent does not depend on use, and its price changes only if it is renegotiated." : ""}${hasGap ? " At zero or less, debt is still owed when the rent has stopped or does not pay the bills." : ""}`,
+    lead: `On the agreed schedule; the bills do not fall.${isFirm ? ` Take-or-pay rent${deal.leases.some(({ exit }) => exit) ? " of firm months" : ""} does not depend on use, and its price changes only if it is renegotiated.` : ""}${hasGap ? " At zero or less, debt is still owed when the rent has stopped or does not pay the bills." : ""}`,
     widths: [1.5, ...prices.map(() => 1)],
     isFigure: (column) => column > 0,
     isSubtotal: isAssumed,

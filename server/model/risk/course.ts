@@ -51,7 +51,7 @@ export function calmCourse({ deal, lessees }: Start): Course {
 
 /** Whether some rent is paid by the hour, so that it depends on the market's price and on use. */
 export function followsMarket({ leases }: Deal): boolean {
-  return leases.some(({ pricing, reletting }) => pricing === "Metered" || reletting !== undefined);
+  return leases.some(({ pricing, reletting, exit }) => pricing === "Metered" || (reletting ?? exit) !== undefined);
 }
 
 /** The case that a report leads with: everybody pays, and hourly prices follow the file's trend. */

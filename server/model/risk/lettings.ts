@@ -1,5 +1,5 @@
 import { DAY_SEC } from "../../protocol/seconds.ts";
-import { amountOf } from "../dealFile.ts";
+import { amountOf, countFirmMonths } from "../dealFile.ts";
 import { RUN_LAG_SEC } from "../dealTerms.ts";
 import { receive } from "../facility.ts";
 import type { Course } from "./course.ts";
@@ -41,6 +41,11 @@ function endMonthOf({ lease }: LeasePlan): number {
   return lease.startMonth + lease.months;
 }
 
+/** The first month of the deal that a lot's own lessee can leave. */
+function findFirmEnd({ lease }: LeasePlan): number {
+  return lease.startMonth + countFirmMonths(lease);
+}
+
 function hasLessee(run: Run, tenancy: Tenancy, month: number): boolean {
   const { plan } = tenancy;
   if (month >= endMonthOf(plan)) {
@@ -54,12 +59,12 @@ function hasLessee(run: Run, tenancy: Tenancy, month: number): boolean {
 
 /**
  * A month's rent before any credit; `level` is that of a later lessee. A metered lessee owes nothing for hours that it
- * buys elsewhere, so it pays no more than the market asks.
+ * buys elsewhere, so it pays no more than the market asks. Nor does a lessee that is free to leave.
  */
 export function plannedRent(plan: LeasePlan, course: Course, month: number, level?: number): number {
   const agreed = plan.rents[month]!;
   const paid = course.paid(month);
-  if (plan.lease.pricing === "TakeOrPay" && month < endMonthOf(plan))
+  if (plan.lease.pricing === "TakeOrPay" && month < findFirmEnd(plan))
     return (level === undefined ? agreed : Math.min(agreed, plan.baseRent * level)) * paid;
   return agreed * course.use() * Math.min(1, level ?? 1, course.rent(month) * course.exchange(month)) * paid;
 }
@@ -72,9 +77,10 @@ function afterCredit(tenancy: Tenancy, month: number, rent: number): number {
   return Math.max(0, rent - credit);
 }
 
-/** What the lot's own lease asks in cash for these months, if so much of its hours is used. */
+/** What the lot's own lease asks in cash for these months, if so much of its hours is used. Only firm months count. */
 function owedFor(plan: LeasePlan, fromMonth: number, untilMonth = Infinity, used = 1): number {
-  const total = (amounts: Float64Array) => totalOf(amounts.subarray(fromMonth, Math.min(untilMonth, endMonthOf(plan))));
+  const total = (amounts: Float64Array) =>
+    totalOf(amounts.subarray(fromMonth, Math.min(untilMonth, findFirmEnd(plan))));
   return Math.max(0, total(plan.rents) * used - total(plan.credits));
 }
 

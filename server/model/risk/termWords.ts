@@ -144,6 +144,11 @@ function leaseText(deal: Deal, lease: DealLease, mark: Mark): string {
         steps
           .map(({ fromMonth, rentBps }) => `${rate(rentBps)} from month ${lease.startMonth + fromMonth + 1}`)
           .join(", "),
+    lease.exit !== undefined &&
+      `only ${counted(lease.exit.firmMonths, "month")} firm, and the rest counted as sales by the hour`,
+    lease.efficiencyCreditBps !== undefined && `efficiency credits up to ${rate(lease.efficiencyCreditBps)}`,
+    lease.renewal !== undefined &&
+      `option to renew for ${counted(lease.renewal.months, "month")} at ${rate(lease.renewal.rentBps)}`,
     `${counted(lease.dueDays, "day")} to pay${own("dueDays")}`,
     (Number(lease.deposit) > 0 ? `deposit ${money(lease.deposit)}` : "no deposit") + own("deposit"),
     Number(purchase) > 0 && `option to buy for ${money(purchase)}${own("purchase")}`,

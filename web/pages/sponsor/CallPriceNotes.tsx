@@ -1,11 +1,6 @@
 import { Button, Group } from "@mantine/core";
-import { useMemo } from "react";
 import { proposeCallPrices } from "../../../server/model/call/callPrices.ts";
-import {
-  checkCallPrices,
-  explainUselessTable,
-  warnOfBlockedRefinancing,
-} from "../../../server/model/call/dealTable.ts";
+import { explainUselessTable, warnOfBlockedRefinancing } from "../../../server/model/call/dealTable.ts";
 import type { Deal } from "../../../server/model/dealFile.ts";
 import { Warning } from "../../components/Warning.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
@@ -14,7 +9,7 @@ import { sponsorWords } from "./sponsorWords.ts";
 
 interface Props {
   readonly deal: Deal;
-  /** The deal is refused for a table that is missing or too low. */
+  /** The deal is refused for a table that is missing or stale. */
   readonly isRefused: boolean;
   readonly onWrite: (table: number[]) => void;
 }
@@ -24,13 +19,12 @@ export function CallPriceNotes({ deal, isRefused, onWrite }: Props) {
   const words = useWords(sponsorWords);
   const { language } = useLanguage();
   const sentence = useDealSentence();
-  const faults = useMemo(() => checkCallPrices(deal), [deal]);
   return (
     <>
-      {[...warnOfBlockedRefinancing(deal), ...faults].map((text) => (
+      {warnOfBlockedRefinancing(deal).map((text) => (
         <Warning key={text.en}>{sentence(text[language])}</Warning>
       ))}
-      {(isRefused || faults.length > 0) && explainUselessTable(deal) === undefined && (
+      {isRefused && deal.callPricesAgreed !== true && explainUselessTable(deal) === undefined && (
         <Group>
           <Button variant="default" onClick={() => onWrite(proposeCallPrices(deal))}>
             {words.writeCallPrices}
