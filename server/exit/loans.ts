@@ -4,6 +4,7 @@ import { marketNow, type MarketPlace } from "../actions/lending/marketNow.ts";
 import { findAddingLoss } from "../actions/lending/unbackedLoan.ts";
 import { HOLD_SEC, owedAssets } from "../model/market.ts";
 import { answerOrRefusal } from "../protocol/contracts.ts";
+import { isAccepted, nameFlag } from "../protocol/losses.ts";
 import { keepDeposit, withdraw } from "./deposits.ts";
 import { appraiseShares, nameMarket, settleOwnLoan } from "./lending.ts";
 import { marketsOf, type Choice } from "./places.ts";
@@ -83,13 +84,14 @@ async function repayIn(exit: Exit, place: MarketPlace): Promise<void> {
   const first = await readDebt(exit, place);
   const isExpired = first.now.state.nowAt > first.now.position.borrowedAt + HOLD_SEC;
   if (isExpired || first.debtAssets === 0n || first.walletAssets <= first.debtAssets) await settleOwnLoan(exit, place);
-  if (exit.acceptsPrice !== true && (await hasDebt(exit, place))) await appraiseShares(exit, place);
+  const isMeant = isAccepted(exit.accepting ?? {}, "unbackedLoan");
+  if (!isMeant && (await hasDebt(exit, place))) await appraiseShares(exit, place);
   const { now, debtAssets, walletAssets } = await readDebt(exit, place);
   if (debtAssets === 0n) return;
-  const loss = exit.acceptsPrice === true ? undefined : await findAddingLoss(exit, place, now);
+  const loss = isMeant ? undefined : await findAddingLoss(exit, place, now);
   if (loss !== undefined) {
     exit.note(
-      `${loss.en} To repay the loan in ${nameMarket(place)} anyway, add --accept-price, or tick the box on the exit page`,
+      `${loss.en} To repay the loan in ${nameMarket(place)} anyway, add ${nameFlag("unbackedLoan")}, or tick the box on the exit page`,
     );
     return;
   }

@@ -34,35 +34,29 @@ export async function previewMove(
   // A facility from before 0.3.0 tests its covenants by other rules.
   const isChecked = !(await isOlder("facility", holder.contracts.facility(to)));
   return [
-    await describeCash(holder, from),
-    ...(await describeSurplus(holder, from, priceAssets)),
+    await describeCash(holder, from, priceAssets),
     ...(isChecked ? await warn("countries and reporting", testLots) : []),
     ...(isChecked ? await warn("loan to value and debt service cover", testRatios) : []),
   ];
 }
 
-/** Says what the close of a facility pays its equity. */
-export async function describeCash(holder: Holder, address: string): Promise<string> {
+/** Says what the close of a facility pays its equity, of its cash and of a price that is still to be paid. */
+export async function describeCash(holder: Holder, address: string, priceAssets = 0n): Promise<string> {
+  const { contracts } = holder;
   const amount = (assets: bigint) => holder.amount(assets, address);
   try {
-    const cash = await readClosingCash(holder.contracts, address);
-    const parts = `reserve ${amount(cash.reserveAssets)}, trapped cash ${amount(cash.trappedAssets)}, other cash ${amount(cash.otherAssets)}, less fees of ${amount(cash.feeAssets)}`;
+    const leftAssets = minus(priceAssets, sum(await readSeniorAssets(contracts, address)));
+    const cash = await readClosingCash(contracts, address, leftAssets);
+    const recourses = cash.cashRecourseAssets > 0n ? ` and recourses of ${amount(cash.cashRecourseAssets)}` : "";
+    const parts = `reserve ${amount(cash.reserveAssets)}, trapped cash ${amount(cash.trappedAssets)}, other cash ${amount(cash.otherAssets)}, less fees of ${amount(cash.feeAssets)}${recourses}`;
     const whom = await describeEquity(holder, address, cash.equityAssets);
-    return `The close of ${address} pays ${amount(cash.equityAssets)} of its cash to ${whom}: ${parts}. Rent or a payment date before the close changes that.`;
+    const surplus =
+      cash.surplusAssets > 0n
+        ? ` Its equity also gets ${amount(cash.surplusAssets)} of the price. A new appraisal can change that.`
+        : "";
+    return `The close of ${address} pays ${amount(cash.equityAssets)} of its cash to ${whom}: ${parts}. Rent or a payment date before the close changes that.${surplus}`;
   } catch {
-    return `The close of ${address} pays its reserve and trapped cash to its equity. The amount could not be read.`;
-  }
-}
-
-/** Says what the price pays the equity beyond the debt and the fees that the cash does not cover; nothing if that is nil. */
-async function describeSurplus(holder: Holder, address: string, priceAssets: bigint): Promise<string[]> {
-  try {
-    const { uncoveredFeeAssets } = await readClosingCash(holder.contracts, address);
-    const assets = minus(priceAssets, sum(await readSeniorAssets(holder.contracts, address)) + uncoveredFeeAssets);
-    if (assets === 0n) return [];
-    return [`Its equity also gets ${holder.amount(assets, address)} of the price. A new appraisal can change that.`];
-  } catch {
-    return ["Its equity also gets any part of the price above the debt. The amount could not be read."];
+    return `The close of ${address} pays its equity what its debts leave of its cash and of the price. The amount could not be read.`;
   }
 }
 

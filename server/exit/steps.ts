@@ -3,12 +3,14 @@ import { formatUnits, isError, type Provider } from "ethers";
 import { callsOf, type ActionContext, type Call, type Plan } from "../actions/action.ts";
 import type { Caller } from "../actions/due/call.ts";
 import { effectText } from "../actions/figures.ts";
+import { verdictOf } from "../actions/risks.ts";
 import { checkTokens, withTokenCause } from "../actions/stablecoin/tokenRefusals.ts";
 import { tryPlan } from "../actions/trial.ts";
 import { approvalSteps, isApproval, unitOf } from "../actions/stablecoin/wallet.ts";
 import { answerOrRefusal, contractsAt, explainRevert } from "../protocol/contracts.ts";
 import { vaultsOf } from "../protocol/currencies.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
+import { isAccepted, nameFlag, type Accepting, type Stop } from "../protocol/losses.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { waitText, type Wait } from "../protocol/waits.ts";
 import type { Unit } from "../wording/refusals/telling.ts";
@@ -32,8 +34,8 @@ export interface Front {
   readonly offer: (step: Step, effects?: readonly string[]) => Promise<boolean>;
   /** Only for an account without a key: takes a plan whole, because its call cannot wait for its approvals. */
   readonly offerPlan?: (plan: Plan) => void;
-  /** Whether to repay from the wallet although the shares may be worth less than the debt. */
-  readonly acceptsPrice?: boolean | undefined;
+  /** The losses that the person accepts. */
+  readonly accepting?: Accepting;
   /** Shows what cannot be done now, and why. */
   readonly note: (text: string) => void;
   /** Shows a fact that holds nothing up. */
@@ -117,6 +119,14 @@ export async function attempt(
   return false;
 }
 
+/** Whether a step would bring a loss that was not accepted. That is noted, and the verb goes on with its other steps. */
+export function isStopped({ accepting = {}, note }: Exit, text: string, stops: readonly Stop[]): boolean {
+  const open = stops.filter(({ loss }) => !isAccepted(accepting, loss));
+  const flags = [...new Set(open.map(({ loss }) => nameFlag(loss)))].join(" ");
+  if (open.length > 0) note(`${open.map(({ en }) => en).join(" ")} To ${text} anyway, add ${flags}`);
+  return open.length > 0;
+}
+
 /** Offers due calls as steps. The refusal of a call that is usually not due is not noted. */
 export async function callerOf(exit: Exit): Promise<Caller> {
   const offer: Caller["attempt"] = async ({ method, args, verb, text, notDue }) => {
@@ -164,6 +174,7 @@ export async function attemptPlan(exit: Exit, text: string, planned: Plan | Prom
     exit.note(`Cannot ${text}: ${reasonOf(plan)}`);
     return false;
   }
+  if (isStopped(exit, text, verdictOf(plan).stops)) return false;
   if (exit.offerPlan !== undefined) {
     exit.offerPlan(plan);
     return false;

@@ -126,7 +126,7 @@ async function run(verb: Verb, holder: Holder, chain: Chain): Promise<void> {
     await verb.run(
       {
         ...holder,
-        acceptsPrice: (part("accept") as HTMLInputElement).checked,
+        accepting: { acceptUnbackedLoan: (part("accept") as HTMLInputElement).checked },
         offer: (step, effects) => offer(chain, step, effects),
         note: showLine,
         remark: showLine,

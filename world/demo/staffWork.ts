@@ -118,7 +118,7 @@ async function openFacility(scene: Scene): Promise<void> {
   await act(scene, sponsor, (own) => planProspectus(own, dossier));
   await advance();
   await send(facility.startFunding());
-  await act(scene, sponsor, (own) => drawOnLot.plan(own, { lot: BigInt(dossier.lotIds[0]!), payOperator: true }));
+  await act(scene, sponsor, (own) => drawOnLot.plan(own, { lot: BigInt(dossier.lotIds[0]!), pay: "operator" }));
   if (FACILITY_STATES[Number(await facility.state())] === "Funding") await send(facility.startPerforming());
   await send(
     as(cast.offices.AGENT)

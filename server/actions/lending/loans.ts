@@ -6,7 +6,7 @@ import { stepOf, type ActionContext, type CallStep, type Plan } from "../action.
 import { change, figureText, time, type Text } from "../figures.ts";
 import { demandOpenLending } from "../modules.ts";
 import { demandAllowed } from "../newBusiness.ts";
-import { stopping, ticking } from "../risks.ts";
+import { asking, stopping } from "../risks.ts";
 import { checkTokens } from "../stablecoin/tokenRefusals.ts";
 import { readTokenStatus } from "../stablecoin/tokenStatus.ts";
 import { approvalSteps, holdingOf, sharesEffect, walletEffect, type Holding } from "../stablecoin/wallet.ts";
@@ -22,11 +22,6 @@ import { findAddingLoss } from "./unbackedLoan.ts";
 // A borrower's plans in a lending market.
 
 export type { Move };
-
-const ACCEPTS_OLDER = {
-  en: "I take shares back from a loan that can be liquidated.",
-  ja: "清算されるおそれのある借入から担保を引き出すことを了承します。",
-};
 
 /**
  * One move, a pledge with its loan, or a repayment with the shares that it frees. All calls are known at once, so a
@@ -103,7 +98,7 @@ export async function movesPlan(
       ...(was.owedAssets === is.owedAssets ? [] : [compareUtilization(before.totals, last.totals)]),
     ],
     warnings: [
-      ...(loss ? [stopping("price", loss)] : []),
+      ...(loss ? [stopping("unbackedLoan", loss)] : []),
       ...(isOlder && is.owedAssets > 0n ? warnOfOlder(has("withdrawCollateral")) : (loan?.warnings ?? [])),
     ],
     preview: {
@@ -207,5 +202,5 @@ async function demandBorrower(context: ActionContext, { params }: MarketPlace, a
 }
 
 function warnOfOlder(takesSharesBack: boolean): Text[] {
-  return takesSharesBack ? ticking(ACCEPTS_OLDER, LOAN_WORDS.older) : [LOAN_WORDS.older];
+  return takesSharesBack ? asking(LOAN_WORDS.older) : [LOAN_WORDS.older];
 }

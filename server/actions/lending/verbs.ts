@@ -48,7 +48,7 @@ export const MARKET_ACTIONS = [
   defineAction({
     ...describeVerb("supplyCollateral", "supply-collateral", "post shares as collateral for loans"),
     aliases: ["post-collateral"],
-    losses: ["price"],
+    losses: ["unbackedLoan"],
     fields: { ...MARKET_FIELDS, shares },
     plan: (context, input) => movesPlan(context, input.market, [{ verb: "supplyCollateral", asked: input.shares }]),
   }),
@@ -58,7 +58,7 @@ export const MARKET_ACTIONS = [
       "withdraw-collateral",
       "take shares back, and repay the same part of the debt; --shares all for everything",
     ),
-    losses: ["price"],
+    losses: ["unbackedLoan"],
     fields: { ...MARKET_FIELDS, shares: orAll(shares) },
     plan: (context, input) => movesPlan(context, input.market, [{ verb: "withdrawCollateral", asked: input.shares }]),
   }),
@@ -74,7 +74,7 @@ export const MARKET_ACTIONS = [
   }),
   defineAction({
     ...describeVerb("repay", "repay", "repay a loan; --amount all for everything"),
-    losses: ["price"],
+    losses: ["unbackedLoan"],
     fields: { ...MARKET_FIELDS, amount: orAll(assets) },
     plan: (context, { market, amount }) => movesPlan(context, market, [{ verb: "repay", asked: amount }]),
   }),

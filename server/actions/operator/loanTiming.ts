@@ -7,10 +7,12 @@ import { periodStartAt, rentAt } from "../../model/lease.ts";
 import { max } from "../../protocol/bigints.ts";
 import { ownershipOf } from "../../protocol/financing/ownershipOf.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
+import { hasRealMoney } from "../../protocol/testMoney.ts";
 import { LOAN_WORDS } from "../../wording/loanWords.ts";
 import { keptRentText } from "../../wording/raiseDeadlines.ts";
 import { chainTimeAt, type ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
+import { stopping, type Warning } from "../risks.ts";
 import { bothLanguages } from "./amounts.ts";
 import { recordOf } from "./price.ts";
 
@@ -27,11 +29,16 @@ export function isTooLate(lease: Letting, closingAt: number): boolean {
 }
 
 /** For the end of a raise. */
-export async function earlyWarnings(context: ActionContext, address: string): Promise<Text[]> {
+export async function earlyWarnings(context: ActionContext, address: string): Promise<Warning[]> {
   const closingAt = await closingAtOf(context, address);
-  if (closingAt === undefined) return [];
-  const isEarly = isTooEarly(Number(await chainTimeAt(context)), closingAt);
-  return isEarly ? [bothLanguages((to) => LOAN_WORDS[to].tooEarly(dayOf(closingAt)))] : [];
+  if (closingAt === undefined || !isTooEarly(Number(await chainTimeAt(context)), closingAt)) return [];
+  return [await stopEarlyInterest(context, dayOf(closingAt))];
+}
+
+/** A trial does not wait for its deal's first day, so only real money is stopped. */
+export async function stopEarlyInterest(context: ActionContext, closingDay: string): Promise<Warning> {
+  const text = bothLanguages((to) => LOAN_WORDS[to].tooEarly(closingDay));
+  return (await hasRealMoney(context)) ? stopping("earlyInterest", text) : text;
 }
 
 /** For the first draw on a lot. In a loan the borrower bears the missing rent, and in a purchase the investors do. */

@@ -3,6 +3,7 @@ import { demand } from "../../protocol/refusal.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 import { chainTimeAt, type ActionContext, type Effect } from "../action.ts";
 import type { Text } from "../figures.ts";
+import { stopping, type Warning } from "../risks.ts";
 import { rememberOnly, seenUnder } from "../seen.ts";
 import { inCents } from "./amounts.ts";
 
@@ -73,10 +74,12 @@ export function evidenceEffects({ asset }: ActionContext, { lotId, evidenceClass
   ];
 }
 
-/** Says why a lot has no evidence. */
-export function evidenceWarnings({ evidenceClass, attestedClass, isFrozen }: LotEvidence): Text[] {
+/** Says why a lot has no evidence. That stops a buyer who has stated no limit, unless an attestation has only expired. */
+export function evidenceWarnings({ evidenceClass, attestedClass, isFrozen }: LotEvidence, hasLimit = false): Warning[] {
   if (evidenceClass > 0) return [];
-  return [isFrozen ? WORDS.frozen : attestedClass === 0 ? WORDS.void : WORDS.expired];
+  if (!isFrozen && attestedClass > 0) return [WORDS.expired];
+  const text = isFrozen ? WORDS.frozen : WORDS.void;
+  return [hasLimit ? text : stopping("uncheckedLot", text)];
 }
 
 /**

@@ -32,7 +32,7 @@ interface Draw {
   /** What this run draws, and what was drawn on the lot before. */
   readonly assets: bigint;
   readonly drawnAssets: bigint;
-  readonly payOperator: boolean;
+  readonly pay: string | undefined;
 }
 
 /** Adds the vendor's payment to the plan of a draw. Only a lot's first draw pays, so that no second run pays again. */
@@ -43,9 +43,9 @@ export async function addVendorPayment(
   { vendor, vendorAmount }: { readonly vendor?: string | undefined; readonly vendorAmount?: string | undefined },
 ): Promise<Plan> {
   if (vendor === undefined && vendorAmount === undefined) return plan;
-  demand(vendor !== undefined && vendorAmount !== undefined && !draw.payOperator, "Config_BadValue", {
-    en: "Give --vendor and --vendor-amount together, and without --pay-operator.",
-    ja: "--vendor と --vendor-amount は、--pay-operator なしで両方を指定してください。",
+  demand(vendor !== undefined && vendorAmount !== undefined && draw.pay === undefined, "Config_BadValue", {
+    en: "Give --vendor and --vendor-amount together, and without --pay.",
+    ja: "--vendor と --vendor-amount は、--pay なしで両方を指定してください。",
   });
   const unit = await namedUnitOf(context, draw.asset);
   const paidAssets = typedAssets(vendorAmount, unit);

@@ -9,7 +9,7 @@ import { inToken, type Dossier } from "./dossier.ts";
 
 /**
  * A lot's price as the amount of its draw. It is undefined unless the facility is a purchase that can pay so much, because
- * a draw without an amount then takes what it can, and warns of a lower price.
+ * a draw without an amount is then refused, and names the lower price.
  */
 export async function filedPriceText(
   { contracts }: ActionContext,

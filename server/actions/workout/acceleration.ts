@@ -7,7 +7,7 @@ import { inCents } from "../operator/amounts.ts";
 import { facilityField, ONLY_ONE } from "../operator/financing.ts";
 import { lenderNamed } from "../operator/lenders.ts";
 import { pledgedLots } from "../pledgedLots.ts";
-import { ticking } from "../risks.ts";
+import { asking } from "../risks.ts";
 import { readBookAssets, readListedRentAssets } from "./lotWorth.ts";
 import { previewProceeds } from "./proceeds.ts";
 import {
@@ -41,7 +41,6 @@ const WORDS = {
     en: "Each tranche's figure assumes that the lots sell at once, at book value with their listed rent. A sale can bring much less.",
     ja: "各トランシェの配分見込みは、ロットが簿価と対象リースの残りの賃料の合計で直ちに売れると仮定しています。実際の売却額は大きく下回ることがあります。",
   },
-  meant: { en: "I mean to enforce this loan.", ja: "このローンの担保権を実行することを確認しました。" },
 };
 
 export const ACCELERATING: AgentVerb<Acceleration> = {
@@ -63,7 +62,7 @@ export const ACCELERATING: AgentVerb<Acceleration> = {
         { label: WORDS.rent, after: inCents(listedRentAssets, unit) },
         ...(proceeds?.effects ?? []),
       ],
-      warnings: [...ticking(WORDS.meant, WORDS.final), ...(proceeds === undefined ? [] : [WORDS.basis])],
+      warnings: [...asking(WORDS.final), ...(proceeds === undefined ? [] : [WORDS.basis])],
       preview: { cashAssets, bookAssets, listedRentAssets, tranches: proceeds?.tranches ?? null },
     };
   },

@@ -13,7 +13,7 @@ import { figureText, sentence, time } from "../figures.ts";
 import { exact, finalEffect, inCents, namedUnitOf, typedAssets } from "../operator/amounts.ts";
 import { lotField } from "../operator/lots.ts";
 import { leading } from "../ranks.ts";
-import { ticking, type Warning } from "../risks.ts";
+import { asking, type Warning } from "../risks.ts";
 import { readBookAssets, readListedRentAssets } from "./lotWorth.ts";
 import { previewProceeds } from "./proceeds.ts";
 import {
@@ -58,7 +58,6 @@ const WORDS = {
     en: "The floor is below the lot's book value and listed rent, or that sum is not known. A lone bidder gets the lot at the floor.",
     ja: "下限価格がロットの簿価と対象リースの残りの賃料の合計を下回るか、その合計が不明です。入札者が1人なら下限価格で落札されます。",
   },
-  meant: { en: "I mean to let the lot go at this floor.", ja: "この下限価格での売却を認めることを確認しました。" },
   falls: {
     en: 'The price goes on falling while the call waits, and what it loses is lost for good. "rackbond workout standstill" stops it at once.',
     ja: "待機期間中も価格は下がり続け、下がった分は戻りません。スタンドスティルを付与すれば直ちに止まります。",
@@ -128,7 +127,7 @@ export const OFFERING: AgentVerb<Offer> = {
       effects: [...figures, ...effects],
       warnings: [
         WORDS.final,
-        ...(isCheap ? ticking(WORDS.meant, WORDS.cheap) : []),
+        ...(isCheap ? asking(WORDS.cheap) : []),
         ...(await warnOfUnlisted(context, address, lotId)),
         ...(wait?.warnings ?? []),
         isEarly ? WORDS.lapses(endsAt) : WORDS.ends(endsAt),

@@ -1,7 +1,7 @@
 import { ZeroAddress } from "ethers";
 
 import { max, min, minus, sum } from "../../protocol/bigints.ts";
-import type { Contracts } from "../../protocol/contracts.ts";
+import { answerOr, type Contracts } from "../../protocol/contracts.ts";
 import { hasDealTerms } from "../../protocol/financing/dealTerms.ts";
 import { lotValueOf } from "../../protocol/lotValue.ts";
 import { demand } from "../../protocol/refusal.ts";
@@ -39,7 +39,9 @@ export async function readCallPrice(contracts: Contracts, address: string, lotId
   const priceAssets = [claimAssets, worthAssets, tableAssets ?? 0n].reduce(max);
   const binding: CallPrice["binding"] =
     priceAssets === claimAssets ? "Claims" : priceAssets === worthAssets ? "Appraisal" : "Table";
-  const classAssets = [...seniorAssets, priceAssets - sum(seniorAssets)];
+  // The recourses of sold lots rank behind the equity's principal.
+  const recourseAssets = min(await answerOr(facility.recourseAssets(), 0n), priceAssets - claimAssets);
+  const classAssets = [...seniorAssets, priceAssets - sum(seniorAssets) - recourseAssets];
   return { priceAssets, classAssets, binding, tableAssets, needsAppraisal };
 }
 

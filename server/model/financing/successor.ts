@@ -25,8 +25,12 @@ export interface Move {
   readonly drawAssets: bigint | undefined;
 }
 
-/** The cash of a facility, and what its close would pay the equity of it once the senior classes are redeemed. */
-export async function readClosingCash({ facility: at, leases }: Contracts, address: string) {
+/**
+ * The cash of a facility, and what its close would pay the equity of it once the senior classes are redeemed.
+ * `leftAssets` is what their price leaves, of which the equity gets `surplusAssets`. Fees come first, and the recourses
+ * of sold lots rank behind the equity's principal.
+ */
+export async function readClosingCash({ facility: at, leases }: Contracts, address: string, leftAssets = 0n) {
   const facility = at(address);
   const asset = await facility.asset();
   const [reserveAssets, trappedAssets, collectedAssets, principalAssets, waitingAssets, waiting, fees, { ownership }] =
@@ -45,8 +49,24 @@ export async function readClosingCash({ facility: at, leases }: Contracts, addre
   const feeAssets = sum([...fees].map(({ dueAssets, terms }) => dueAssets + (rentAssets * terms.collectionsBps) / BPS));
   const otherAssets = collectedAssets + waitingAssets;
   const cashAssets = reserveAssets + trappedAssets + otherAssets;
-  const [equityAssets, uncoveredFeeAssets] = [minus(cashAssets, feeAssets), minus(feeAssets, cashAssets)];
-  return { reserveAssets, trappedAssets, otherAssets, feeAssets, equityAssets, uncoveredFeeAssets };
+  const [netCashAssets, netLeftAssets] = [
+    minus(cashAssets, feeAssets),
+    minus(leftAssets, minus(feeAssets, cashAssets)),
+  ];
+  const openAssets = await answerOr(facility.recourseAssets(), 0n);
+  const { outstandingAssets } = await facility.classAt((await facility.classCount()) - 1n);
+  const recourseAssets = min(openAssets, minus(netCashAssets + netLeftAssets, outstandingAssets));
+  const cashRecourseAssets = min(recourseAssets, netCashAssets);
+  return {
+    reserveAssets,
+    trappedAssets,
+    otherAssets,
+    feeAssets,
+    recourseAssets,
+    cashRecourseAssets,
+    equityAssets: netCashAssets - cashRecourseAssets,
+    surplusAssets: netLeftAssets - (recourseAssets - cashRecourseAssets),
+  };
 }
 
 /** The successor just after the move, and the cover of its first test if all fixed rent is paid on time. */

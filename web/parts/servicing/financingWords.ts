@@ -86,7 +86,6 @@ export const financingWords = withLabels({
     },
     financed: (amount: string) => `The lot is financed with ${amount}.`,
     drawAmount: "Amount to draw",
-    payOperator: "Pay the amount to the lot's operator",
     draw: "Draw",
     drawTitle: (id: string) => `Draw on lot ${id}`,
     // release
@@ -206,7 +205,6 @@ export const financingWords = withLabels({
     },
     financed: (amount: string) => `このロットで${amount}を調達しています。`,
     drawAmount: "引き出す額",
-    payOperator: "ロットのGPU事業者に支払う",
     draw: "引出",
     drawTitle: (id: string) => `ロット${id}で引き出す`,
     releaseStep: "案件が担保を解除する",

@@ -1,7 +1,6 @@
-import { Alert, Anchor, Checkbox, Group, List, Stack, Text } from "@mantine/core";
+import { Alert, Anchor, Group, List, Radio, Stack, Text } from "@mantine/core";
 import { useState } from "react";
 import { Link } from "wouter";
-import { firstText } from "../../../../server/actions/fields.ts";
 import { countryWarnings, drawOnLot } from "../../../../server/actions/operator/financing.ts";
 import { offerWarnings } from "../../../../server/actions/operator/selling.ts";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
@@ -165,25 +164,29 @@ function Lines({ lines }: { lines: readonly string[] }) {
 function DrawForm({ lot, advance, money }: AdvancePartProps) {
   const words = useWords(financingWords);
   const input = useAmountInput(money.decimalCount);
-  const [isPaying, setPaying] = useState(firstText(drawOnLot.fields.payOperator) !== "");
+  const { language } = useLanguage();
+  const [payee, setPayee] = useState("");
+  const { label, choices, choiceLabels } = drawOnLot.fields.pay;
   const isOwn = lot.operator === advance.sponsor;
   const most = BigInt(advance.advanceAssets);
   const { draw } = financingActions(words, lot, advance);
-  const action = { ...draw(input.units ?? 0n, isPaying), onDone: () => input.set("") };
+  const action = { ...draw(input.units ?? 0n, payee === "operator"), onDone: () => input.set("") };
   return (
     <Stack gap="xs" maw={420} mt="xs">
       <AmountField label={words.drawAmount} input={input} unit={money.unit} most={most} />
       {!isOwn && (
-        <Checkbox
-          label={words.payOperator}
-          checked={isPaying}
-          onChange={(event) => setPaying(event.currentTarget.checked)}
-        />
+        <Radio.Group label={label[language]} value={payee} onChange={setPayee}>
+          {choices!.map((choice, index) => (
+            <Radio key={choice} mt="xs" value={choice} label={choiceLabels[index]![language]} />
+          ))}
+        </Radio.Group>
       )}
       <Group>
         <ActionButton
           action={action}
-          disabled={input.units === undefined || input.units > most || advance.obstacles.length > 0}
+          disabled={
+            input.units === undefined || input.units > most || advance.obstacles.length > 0 || (!isOwn && payee === "")
+          }
         >
           {words.draw}
         </ActionButton>
