@@ -19,8 +19,13 @@ export const TASKS = [
     .addOption(text("asset", "The dollar stablecoin's address, or test; required on a public chain"))
     .addOption(text("oracles", "The oracles' addresses, comma-separated; required on a public chain"))
     .addOption(text("auditor", "The account that attests lots; required on a public chain"))
-    .addOption(text("minCategory", "The lowest category of investor: Retail, Professional or Institutional"))
-    .addOption(text("treasury", "The account that gets fees and slashed bonds"))
+    .addOption(
+      text(
+        "minCategory",
+        "The lowest category of investor: Retail, Professional or Institutional; required on a public chain",
+      ),
+    )
+    .addOption(text("treasury", "The account that gets fees and slashed bonds; required with real money"))
     .addOption(text("arbiter", "The account that rules on disputes"))
     .addOption(text("startEpoch", "The first hour that is reported, in hours since 1970"))
     .addOption(text("deployment", "The file to write (default: RACKBOND_DEPLOYMENT, or in deployments/NETWORK)"))
@@ -29,7 +34,7 @@ export const TASKS = [
     .addOption(text("confirmations", "The blocks until a transaction counts as final"))
     .addFlag({
       name: "guarded",
-      description: "Refuse unsafe facilities, and close lending, GPU-hours and power",
+      description: "On a local chain, start as every public one does: without unsafe facilities, GPU-hours and power",
     })
     .addFlag({ name: "dryRun", description: "Show the cost, but send nothing" })
     .addFlag(JSON_FLAG)

@@ -115,7 +115,7 @@ function withTestOptions(options: TaskOptions): TaskOptions {
   say(
     `This local chain gets test values for ${missingIn(options)}. Anyone can mint the test token and use the test accounts.`,
   );
-  return { ...TEST_OPTIONS, minCategory: "Retail", ...options };
+  return { ...TEST_OPTIONS, ...options };
 }
 
 /** The command stores each transaction before it sends it, so it cannot leave the signing to the node. */

@@ -18,7 +18,7 @@ export const EXAMPLES: Readonly<Record<string, string>> = {
   deal: "--template deal.json",
   "deal report": "deal.json --pdf report.pdf --xlsx report.xlsx",
   deploy:
-    "--chain-id 11155111 --asset $STABLECOIN --oracles $ORACLES --auditor $AUDITOR --min-category Professional --guarded --dry-run",
+    "--chain-id 11155111 --asset $STABLECOIN --oracles $ORACLES --auditor $AUDITOR --treasury $TREASURY --min-category Professional --dry-run",
   "deploy verify": "--sourcify",
   facility: "--deal deal.json --sponsor $SPONSOR --lots 1,2 --dry-run",
   "govern call": "gate.listProvider $KYC_PROVIDER true",

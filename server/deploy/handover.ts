@@ -99,13 +99,14 @@ export async function handOver(deployment: Place, deployer: Signer, seats: Seats
 
 /**
  * The call to the access manager that gives every office to its new holder, with its delay, and revokes the deployer's
- * roles. After it nobody can act without the delay of their role.
+ * roles. After it nobody can act without the delay of their role. The calls `first` are made before all that.
  */
-export function handOverCall(deployment: Place, deployer: string, seats: Seats): string {
+export function handOverCall(deployment: Place, deployer: string, seats: Seats, first: readonly string[] = []): string {
   const call = INTERFACES.authority.encodeFunctionData.bind(INTERFACES.authority);
   if (Object.values(seats).includes(deployer)) throw new Error("who deployed keeps no role");
   const isOlder = isOlderSystem(deployment.addresses);
   const calls = [
+    ...first,
     ...deployment.facilities.flatMap(({ address, classTokens }) => facilityCalls(address, classTokens, isOlder)),
     ...governedTargets(deployment).map(({ target }) => adminDelayCall(target)),
     ...vaultsOf(deployment).map(({ address }) => adminDelayCall(address)),

@@ -20,6 +20,16 @@ export const AUTHORITY_ROLES = [
   "agent",
 ] as const;
 
+/** How long the holders of these offices wait after the hand-over. The others act at once. */
+export const OFFICE_DELAYS_SEC = {
+  admin: 5 * DAY_SEC,
+  risk: 2 * DAY_SEC,
+  rater: DAY_SEC,
+  compliance: 2 * DAY_SEC,
+  issuer: 2 * DAY_SEC,
+  lister: 2 * DAY_SEC,
+} as const;
+
 /** The security agent's two roles: for the standstill, and for its calls that sell or free collateral. */
 export const AGENT_ROLE_ID = 15n;
 export const ENFORCER_ROLE_ID = 20n;

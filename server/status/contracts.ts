@@ -9,19 +9,19 @@ import {
   type GasRunway,
 } from "../chain/gasRunway.ts";
 import { ROLES } from "../deploy/governance.ts";
-import { TEST_SYMBOL } from "../deploy/parameters.ts";
 import { ZERO_BYTES32 } from "../protocol/bytes.ts";
 import { utcText } from "../protocol/calendar.ts";
 import { answerOr } from "../protocol/contracts.ts";
+import { shortOracleBondsOf } from "../protocol/oracleBonds.ts";
 import { counted } from "../protocol/plural.ts";
 import { isOlderSystem } from "../protocol/released.ts";
 import { Address, U64 } from "../protocol/schemaTypes.ts";
 import { readSeatAmong } from "../protocol/securityAgent.ts";
+import { isTestMoney } from "../protocol/testMoney.ts";
 import { epochEndAt } from "../protocol/units.ts";
 import type { Finding } from "./findings.ts";
 import type { Server } from "./asking.ts";
 import { namesOf, spanText, type Firm, type Network } from "./network.ts";
-import { shortOracleBondsOf } from "./oracleBonds.ts";
 import type { NewestReport } from "./portal.ts";
 import { describeDeadline } from "./quorum.ts";
 import { listAgentFindings } from "./securityAgent.ts";
@@ -139,12 +139,12 @@ function coverageFinding(ended: string, report: NewestReport, lotCount: bigint):
 }
 
 export async function bondFindings(
-  { contracts, deployment, signers }: Network,
+  { contracts, deployment, provider, signers }: Network,
   firms: readonly Firm[],
 ): Promise<Finding[]> {
-  const [short, symbol] = await Promise.all([
+  const [short, isTest] = await Promise.all([
     shortOracleBondsOf(contracts, signers),
-    contracts.classToken(deployment.addresses.asset).symbol(),
+    isTestMoney(provider, deployment.addresses.asset),
   ]);
   const lacking = firms.filter(({ signer }) => short.some((one) => one.signer === signer));
   const findings: Finding[] = [];
@@ -157,7 +157,7 @@ export async function bondFindings(
       watch: { key: "short" },
     });
   else findings.push({ state: "ok", text: `all ${firms.length} oracles have the required bond` });
-  if (symbol !== TEST_SYMBOL) return findings;
+  if (!isTest) return findings;
   const worthless = "bonds are in the test token, which anybody can mint, so they secure nothing";
   return findings.map((finding) => ({ ...finding, state: "warn", text: `${finding.text}; ${worthless}` }));
 }
@@ -246,6 +246,6 @@ async function handOverFinding({ contracts }: Network, named: readonly string[])
   return {
     state: "todo",
     text: `the deployer ${quickest.account} still holds them, without a delay`,
-    remedy: "As the last step, run `rackbond deploy handover`",
+    remedy: "Run `rackbond deploy handover`; with real money, do so before the first facility",
   };
 }

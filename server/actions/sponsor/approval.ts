@@ -17,6 +17,7 @@ import { clausesOf, type Clause } from "./callWords.ts";
 import { encodeCreation } from "./creation.ts";
 import { demandSoundCreation } from "./creationChecks.ts";
 import { demandOpen, differencesOf, lettingsOf, type Dossier } from "./dossier.ts";
+import { listLaunchStops } from "./launchStops.ts";
 import { compareLeaseTimes } from "./leaseTiming.ts";
 import { demandSuitableLots } from "./lotChecks.ts";
 import { callWarnings } from "./platform.ts";
@@ -151,6 +152,7 @@ export async function planApproval(context: ActionContext, dossier: Dossier): Pr
     steps,
     effects: clauses.map(({ label, text }) => ({ label, after: text })),
     warnings: [
+      ...(office === "issuer" ? await listLaunchStops(context, calls[0]!.data) : []),
       ...callWarnings(dossier.deal),
       ...(await differencesOf(context, dossier)),
       ...(await compareLeaseTimes(context, dossier.deal, listings)),

@@ -12,15 +12,12 @@ import { roleName } from "../govern/names.ts";
 
 const MANAGED = ["function authority() view returns (address)"];
 
-/** Warns of each access rule that differs from the table of roles, and returns those sentences. */
-export async function warnOfChangedRules(governance: Governance): Promise<string[]> {
+/** Each access rule that differs from the table of roles, as a sentence. */
+export async function listChangedRules(governance: Governance): Promise<string[]> {
   const changes = await roleChangesOf(governance);
   const facilities = await facilitiesOf(governance, {});
   for (const target of governedTargets({ ...governance.deployment, facilities }))
     changes.push(...(await contractChangesOf(governance, target)));
-  for (const change of changes) process.stderr.write(`Warning: an access rule was changed: ${change}.\n`);
-  if (changes.length > 0)
-    process.stderr.write("Unless that is intended, have the administrator restore each rule before money comes in.\n");
   return changes;
 }
 

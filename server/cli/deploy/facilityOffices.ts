@@ -12,14 +12,14 @@ import { describeActs, windowOf } from "../govern/review.ts";
 import { writeSafeFile } from "../govern/safeFile.ts";
 import type { Assignment, Candidates, Turn } from "../govern/turns.ts";
 import { indented } from "../printer.ts";
-import { readSeats } from "./handOver.ts";
+import { readSeatsFile } from "./handOver.ts";
 
 // The part of `rackbond facility` that faces other office holders: who they are, and what they are asked to sign.
 
 /** The holders in a file of seats. Without one, the events are read when a holder is first needed. */
 export function candidatesOf(governance: Governance, seatsFile: string | undefined): Candidates {
   if (seatsFile !== undefined) {
-    const seats = readSeats(seatsFile);
+    const { seats } = readSeatsFile(seatsFile);
     return (roleId) =>
       Promise.resolve(
         listSeatedRoles(seats, governance.deployment.addresses).flatMap(({ role, account }) =>

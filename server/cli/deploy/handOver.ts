@@ -1,38 +1,25 @@
 import type { Command } from "commander";
 
-import {
-  ALL_OFFICES,
-  ALL_ROLES,
-  CONTRACT_ROLES,
-  OFFICES,
-  ROLES,
-  delayText,
-  type AnyOffice,
-} from "../../deploy/governance.ts";
-import {
-  filledSeats,
-  handOverCall,
-  listDeployersRoles,
-  listSeatedRoles,
-  selectOffices,
-  type Seats,
-} from "../../deploy/handover.ts";
+import { ALL_OFFICES, ALL_ROLES, OFFICES, ROLES, delayText, type AnyOffice } from "../../deploy/governance.ts";
+import { filledSeats, handOverCall, listSeatedRoles, selectOffices, type Seats } from "../../deploy/handover.ts";
 import { Failure } from "../../base/failure.ts";
 import { unreadableText } from "../../base/unreadable.ts";
 import { readJsonFile } from "../../base/jsonFile.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
+import { isLocalChain } from "../../protocol/localChain.ts";
 import { isOlderSystem } from "../../protocol/released.ts";
 import { typedAccount } from "../../wording/typedAddress.ts";
 import { withContext } from "../commandContext.ts";
-import { governanceOf, holdersOf, type Governance } from "../govern/authority.ts";
-import { roleName } from "../govern/names.ts";
+import { governanceOf } from "../govern/authority.ts";
 import { printOutline } from "../govern/outline.ts";
 import type { HandOverFlags } from "./flags.ts";
+import { settleOthers, type Choices } from "./keptHolders.ts";
 import { demandPayable, plain } from "./run.ts";
 
 /** `rackbond deploy handover`: one transaction gives every office to its account. */
 export async function handOverOffices(flags: HandOverFlags, command: Command): Promise<void> {
-  const seats = readSeats(flags.seats);
+  const wishes = readSeatsFile(flags.seats);
+  const { seats } = wishes;
   await withContext(flags, command, async ({ deployment, provider, contracts, signer, sender: open }) => {
     const filled = filledSeats(seats);
     const lacking = filled.filter(({ office }) => !selectOffices(deployment.addresses).includes(office));
@@ -47,6 +34,12 @@ export async function handOverOffices(flags: HandOverFlags, command: Command): P
         "Deploy_BadSeats",
         `${flags.seats}: ${own} is the deployer itself, which keeps no role; name another account`,
       );
+    const shared = filled.filter(({ office, account }) => office !== "ADMIN" && account === seats.ADMIN);
+    if (shared.length > 0 && !isLocalChain(deployment.chainId))
+      throw new Failure(
+        "Deploy_BadSeats",
+        `${flags.seats}: the administrator is also ${shared.map(({ office }) => office).join(", ")}, so nobody else could cancel those calls; give ADMIN an account of its own`,
+      );
     if (seats.AGENT === undefined && !isOlderSystem(deployment.addresses))
       throw new Failure(
         "Deploy_BadSeats",
@@ -60,22 +53,12 @@ export async function handOverOffices(flags: HandOverFlags, command: Command): P
     const shown = Object.fromEntries(
       seated.map(({ role, account }) => [role, `${account}, delay: ${delayText(ALL_ROLES[role].delaySec)}`]),
     );
-    // The hand-over must not be reported as failed because a node does not serve old events.
-    const warnOfOthers = () =>
-      governanceOf(deployment, provider)
-        .then((governance) => warnOfOtherHolders(governance, seats, signer.address))
-        .catch(() => {
-          process.stderr.write(
-            "Warning: the node did not tell who else holds a role. Check that with `rackbond govern offices`.\n",
-          );
-          return null;
-        });
     const sender = flags.dryRun === true ? undefined : await open({ isRepeatable: true });
     if (!(await holds(contracts, "ADMIN", signer.address))) {
       const areSeated = (await Promise.all(seated.map(({ role, account }) => holds(contracts, role, account)))).every(
         Boolean,
       );
-      if (areSeated) return { handedOver: true, ...shown, otherHolders: await warnOfOthers() };
+      if (areSeated) return { handedOver: true, ...shown };
       throw new Failure(
         "Deploy_NoAdministrator",
         `${signer.address} is not the administrator of this deployment, so it cannot hand the roles over; use the administrator's key`,
@@ -86,7 +69,9 @@ export async function handOverOffices(flags: HandOverFlags, command: Command): P
         "Deploy_HandedOver",
         "the roles have been handed over before; change their holders with `rackbond govern replace`",
       );
-    const call = { to: deployment.addresses.authority, data: handOverCall(deployment, signer.address, seats) };
+    const governance = await governanceOf(deployment, provider);
+    const { calls, ...others } = await settleOthers(governance, flags.seats, wishes, signer.address);
+    const call = { to: deployment.addresses.authority, data: handOverCall(deployment, signer.address, seats, calls) };
     const gasUnits = await provider.estimateGas({ from: signer.address, ...call }).catch((error: unknown) => {
       throw plain(error, "the chain refuses the hand-over");
     });
@@ -95,29 +80,8 @@ export async function handOverOffices(flags: HandOverFlags, command: Command): P
       throw error;
     });
     await sender?.send(call);
-    return { handedOver: sender !== undefined, ...shown, otherHolders: await warnOfOthers() };
+    return { handedOver: sender !== undefined, ...shown, ...others };
   });
-}
-
-/** Names each account that keeps a role which the seats do not give it, such as the auditor of the deployment. */
-async function warnOfOtherHolders(governance: Governance, seats: Seats, deployer: string): Promise<string[]> {
-  const { addresses } = governance.deployment;
-  const expected = new Set(
-    [
-      ...listSeatedRoles(seats, addresses).map(({ role, account }) => `${role} ${account}`),
-      // The hand-over revokes these, but a dry run still finds them.
-      ...listDeployersRoles(addresses).map((role) => `${role} ${deployer}`),
-      ...Object.entries(CONTRACT_ROLES).flatMap(([role, names]) => names.map((name) => `${role} ${addresses[name]}`)),
-    ].map((holder) => holder.toLowerCase()),
-  );
-  const others = (await holdersOf(governance))
-    .map(({ roleId, account }) => `${roleName(roleId)} ${account}`)
-    .filter((holder) => !expected.has(holder.toLowerCase()));
-  if (others.length > 0)
-    process.stderr.write(
-      `Warning: these accounts keep roles that the file does not give them: ${others.join(", ")}. Unless that is intended, have the administrator revoke each role.\n`,
-    );
-  return others;
 }
 
 async function holds({ authority }: Contracts, role: keyof typeof ALL_ROLES, account: string): Promise<boolean> {
@@ -126,14 +90,14 @@ async function holds({ authority }: Contracts, role: keyof typeof ALL_ROLES, acc
 }
 
 /** The accounts in a file such as {"ADMIN": "0x…", …}. Each office has to be named, except those that an older deployment may lack. */
-export function readSeats(file: string): Seats {
+export function readSeatsFile(file: string): Choices & { readonly seats: Seats } {
   let json: unknown;
   try {
     json = readJsonFile(file);
   } catch (error) {
     throw new Failure("Config_Seats", unreadableText(file, error));
   }
-  const given = Object(json) as Record<string, unknown>;
+  const { keep = [], drop = [], ...given } = Object(json) as Record<string, unknown>;
   const required: readonly AnyOffice[] = OFFICES.filter((office) => office !== "AGENT");
   const named = ALL_OFFICES.filter((office) => required.includes(office) || office in given);
   const accounts = new Map(named.map((office) => [office, typedAccount(String(given[office])).value]));
@@ -144,13 +108,16 @@ export function readSeats(file: string): Seats {
     ...Object.keys(given)
       .filter((name) => !ALL_OFFICES.includes(name as AnyOffice))
       .map((name) => `${name} is no role`),
+    ...Object.entries({ keep, drop })
+      .filter(([, list]) => !Array.isArray(list) || list.some((one) => typeof one !== "string"))
+      .map(([name]) => `${name} must be a list such as ["PROVIDER 0x…"]`),
   ];
   if (faults.length > 0)
     throw new Failure(
       "Config_Seats",
       `${file}: ${faults.join("; ")}. Correct the file; the roles are ${OFFICES.join(", ")}`,
     );
-  return Object.fromEntries(accounts) as Seats;
+  return { seats: Object.fromEntries(accounts) as Seats, keep: keep as string[], drop: drop as string[] };
 }
 
 function causeOf(given: unknown): string {

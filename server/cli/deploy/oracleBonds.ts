@@ -1,5 +1,5 @@
 import type { Contracts } from "../../protocol/contracts.ts";
-import { shortOracleBondsOf } from "../../status/oracleBonds.ts";
+import { shortOracleBondsOf } from "../../protocol/oracleBonds.ts";
 
 export async function warnOfOracleBonds({ contracts }: { readonly contracts: Contracts }): Promise<string[]> {
   const short = await shortOracleBondsOf(contracts);

@@ -57,7 +57,7 @@ export async function changeOracles(flags: OracleFlags, command: Command): Promi
 
     const governance = await governanceOf(deployment, provider);
     const assignments = await configAssignments(governance, flags, context.account, wanted, changes);
-    const turns = await turnsOf(governance, assignments);
+    const turns = await turnsOf(governance, assignments, flags);
     const funded = flags.fund === undefined ? [] : await fundNewKeys(context, flags, wanted, flags.fund);
     if (isRewritten && !isDryRun) writeCardList(file, { ...list, cards });
     const toSign = isDryRun ? [] : await handOut(governance, flags.state, turns);

@@ -14,13 +14,12 @@ import { answerOr, INTERFACES } from "../../protocol/contracts.ts";
 import { accessOf, proposalId, type Governance, type OfficeCall } from "./authority.ts";
 import { actsOf, cancelling, proposing, type Act, type Additions } from "./transactions.ts";
 
-// The checks of new oracles' bonds are proposed, executed and cancelled together with their appointment. An obstacle to
-// a check is only a warning, because the oracles must be replaceable while the token refuses payments.
+// The checks of new oracles' bonds are proposed, executed and cancelled together with their appointment. A missing bond
+// or an obstacle to a check can be accepted, because a stolen key must be replaceable while the token refuses payments.
 
 const SET_CONFIG = INTERFACES.telemetry.getFunction("setConfig");
 const NOT_ADMITTED = "only the administrator can do that";
-const NOT_PROPOSED =
-  "the checks were not proposed with it; cancel it and propose it again, or run `rackbond deploy verify` afterwards";
+const NOT_PROPOSED = "the checks were not proposed with it; cancel it and propose it again";
 
 interface Coming {
   readonly signer: string;
@@ -31,6 +30,11 @@ interface Coming {
 
 function findAppointment(telemetry: string, acts: readonly Act[]): Act | undefined {
   return acts.findLast(({ to, data }) => to === telemetry && data.startsWith(SET_CONFIG.selector));
+}
+
+/** Whether these acts make new oracles signers now. A bond can still come while that is only proposed. */
+export function isAppointing({ deployment }: Governance, acts: readonly Act[]): boolean {
+  return findAppointment(deployment.addresses.telemetry, acts)?.verb === "call";
 }
 
 /** The calls that go with a `setConfig` among these acts. Refuses a new oracle that has asked for its bond back. */
@@ -95,7 +99,6 @@ async function findProposed({ contracts }: Governance, proposer: string, calls: 
   return calls.filter((_, place) => readyAt[place] !== 0n);
 }
 
-/** An oracle without a bond only gets a warning: a pilot has no bonds, and a stolen key must be replaced at once. */
 function judgeBonds(coming: readonly Coming[]): string[] {
   const leaving = coming.find(({ state }) => state === "leaving");
   if (leaving !== undefined)

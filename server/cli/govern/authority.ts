@@ -5,13 +5,14 @@ import { decimalCountOf } from "../../chain/provider.ts";
 import { ROLES } from "../../deploy/governance.ts";
 import { INTERFACES, contractsAt, type Contracts } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
-import { MissingHistory } from "../../protocol/history.ts";
 import { readInPages } from "../../protocol/pages.ts";
-import { hintedLogs, searchedEvents, searchedLogs } from "../../protocol/searches.ts";
+import { hintedLogs, searchedLogs } from "../../protocol/searches.ts";
 import { officeFunctionOf } from "./names.ts";
 
 // Reads the access manager: who holds a role, what a call needs, and what was proposed. Nothing counts the roles and
 // the proposals, so their lists take no hints: a portal could hide an administrator or a hostile proposal.
+
+export { holdersOf, type Holder } from "../../protocol/roleHolders.ts";
 
 /** A call to a contract. Its data is in lower case. */
 export interface OfficeCall {
@@ -84,30 +85,6 @@ async function ruleOf(governance: Governance, { to, data }: OfficeCall): Promise
   if (own === "grantRole" || own === "revokeRole") return [await authority.getRoleAdmin(dataSlice(data, 28, 36)), 0n];
   const isOnTarget = ["updateAuthority", "setTargetClosed", "setTargetFunctionRole"].includes(own);
   return [ROLES.ADMIN.roleId, isOnTarget ? await authority.getTargetAdminDelay(dataSlice(data, 16, 36)) : 0n];
-}
-
-export interface Holder {
-  readonly roleId: bigint;
-  readonly account: string;
-  readonly delaySec: number;
-  /** The time from which the account has the role. It may be in the future. */
-  readonly sinceAt: number;
-}
-
-/** Every account that has a role, or has been granted one that begins later. */
-export async function holdersOf(governance: Governance): Promise<Holder[]> {
-  const { authority } = governance.contracts;
-  // The authority grants its first role when it is created.
-  const events = await searchedEvents(governance, authority, authority.filters.RoleGranted(), (found) =>
-    Promise.resolve(found.length > 0),
-  );
-  if (events.length === 0) throw new MissingHistory("it does not give the events that granted the roles");
-  const grants = new Map(events.map(({ args }) => [`${args.roleId} ${args.account}`, args]));
-  const holders = await readInPages([...grants.values()], async ({ roleId, account }) => {
-    const { since, currentDelay } = await authority.getAccess(roleId, account);
-    return { roleId, account, delaySec: Number(currentDelay), sinceAt: Number(since) };
-  });
-  return holders.filter(({ sinceAt }) => sinceAt !== 0);
 }
 
 const PROPOSAL_TOPICS = (["OperationScheduled", "OperationExecuted", "OperationCanceled"] as const).map(

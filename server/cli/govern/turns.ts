@@ -1,5 +1,6 @@
 import { inTurn } from "../../chain/events.ts";
 import { Failure } from "../../base/failure.ts";
+import type { Accepting } from "../../protocol/losses.ts";
 import { accessOf, proposalId, type Governance, type OfficeCall } from "./authority.ts";
 import { roleName } from "./names.ts";
 import { rehearse, simulate } from "./review.ts";
@@ -56,14 +57,18 @@ export async function assign(
 }
 
 /** The transaction of each holder who need not wait, simulated from its address. */
-export async function turnsOf(governance: Governance, assignments: readonly Assignment[]): Promise<Turn[]> {
+export async function turnsOf(
+  governance: Governance,
+  assignments: readonly Assignment[],
+  accepting: Accepting = {},
+): Promise<Turn[]> {
   const byHolder = Map.groupBy(
     assignments.filter(({ next }) => next !== "wait"),
     ({ holder }) => holder,
   );
   return await inTurn([...byHolder], async ([holder, calls]) => {
     const parts = calls.map((call) => (call.next === "propose" ? proposing(governance, call) : call));
-    const transaction = await addSafeguards(governance, holder, together(governance, parts));
+    const transaction = await addSafeguards(governance, holder, together(governance, parts), accepting);
     const gasUnits = await simulate(governance, holder, transaction);
     await rehearse(governance, holder, transaction);
     return { holder, ...transaction, gasUnits };

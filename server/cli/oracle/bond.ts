@@ -11,9 +11,9 @@ import { cardListBeside, readCard, readCardList } from "../../base/cardFiles.ts"
 import { Failure } from "../../base/failure.ts";
 import { CARD_FILE } from "../../oracle/folder.ts";
 import { verifyCardList, type OracleCard } from "../../protocol/oracleCards.ts";
+import { isTestMoney } from "../../protocol/testMoney.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { withFolder } from "../folderOption.ts";
-import { TEST_SYMBOL } from "../../deploy/parameters.ts";
 import { runSending, type VerbContext, type VerbStyle } from "../verb.ts";
 
 // `rackbond oracle bond`. Whoever sends a bond owns it, so it never comes from a key that lies on a server.
@@ -91,7 +91,8 @@ async function posting(
     !signers.includes(oracle) && `${oracle} is not a signer at present. Check the address.`,
     !cards.some(({ reportAddress }) => reportAddress === oracle) &&
       "No card names this oracle's gas key, so make sure yourself that you are not paying with it.",
-    asset.symbol === TEST_SYMBOL && "This bond is in the test token, which anybody can mint, so it secures nothing.",
+    (await isTestMoney(context.provider, deployment.addresses.asset)) &&
+      "This bond is in the test token, which anybody can mint, so it secures nothing.",
   ];
   return {
     steps: isNeedless ? [] : [...approvals, await stepOf(label, bonds.post.populateTransaction(bondId, assets))],

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { shortOracleBondsOf } from "../../../server/status/oracleBonds.ts";
+import { shortOracleBondsOf } from "../../../server/protocol/oracleBonds.ts";
 import { contractsAt } from "../../../server/protocol/contracts.ts";
 import { accepted } from "../../contracts/dealFileWorld.ts";
 import { DAY } from "../../contracts/facilityWorld.ts";

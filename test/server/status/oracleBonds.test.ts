@@ -1,4 +1,4 @@
-import { shortOracleBondsOf } from "../../../server/status/oracleBonds.ts";
+import { shortOracleBondsOf } from "../../../server/protocol/oracleBonds.ts";
 import { at, by, casesOf } from "../../worlds/scripted.ts";
 
 describe("the oracles whose bond is short", () => {

@@ -1,4 +1,4 @@
-import type { Contracts } from "../protocol/contracts.ts";
+import type { Contracts } from "./contracts.ts";
 
 /**
  * The oracles whose standing bond is short. A request to withdraw never expires, so an oracle

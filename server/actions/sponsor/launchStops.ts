@@ -1,0 +1,33 @@
+import type { SettingsStructOutput } from "../../../types/facility/Facilities.ts";
+import { INTERFACES } from "../../protocol/contracts.ts";
+import { isLocalChain } from "../../protocol/localChain.ts";
+import { shortOracleBondsOf } from "../../protocol/oracleBonds.ts";
+import { holdersOf, judgeHolders } from "../../protocol/roleHolders.ts";
+import { hintedEvents } from "../../protocol/searches.ts";
+import { isTestMoney } from "../../protocol/testMoney.ts";
+import type { ActionContext } from "../action.ts";
+import { stopping } from "../risks.ts";
+
+// A facility takes real money only where the roles are handed over and every oracle has its bond.
+
+type Chain = Pick<ActionContext, "contracts" | "deployment" | "provider">;
+
+export const LAUNCH_LOSSES = ["noHandover", "unbondedOracles"] as const;
+
+/** What stops a call that creates a facility. Its own token counts too, because a pilot can list a real one. */
+export async function listLaunchStops(chain: Chain, creation: string) {
+  const { contracts, deployment, provider } = chain;
+  if (isLocalChain(deployment.chainId)) return [];
+  const { asset } = INTERFACES.facilities.parseTransaction({ data: creation })!.args[0] as SettingsStructOutput;
+  if ((await isTestMoney(provider, asset)) && (await isTestMoney(provider, deployment.addresses.asset))) return [];
+  const faults = judgeHolders(await holdersOf(chain, hintedEvents), deployment.addresses);
+  const signers = (await shortOracleBondsOf(contracts)).map(({ signer }) => signer).join(", ");
+  const unbonded = {
+    en: `A false report would cost these oracles less than the required bond: ${signers}. Have each run "rackbond oracle bond".`,
+    ja: `次のオラクルは保証金が不足しており、虚偽の報告をしても所定の額を失いません：${signers}。各オラクルが rackbond oracle bond を実行してください。`,
+  };
+  return [
+    ...faults.map((fault) => stopping("noHandover", fault)),
+    ...(signers === "" ? [] : [stopping("unbondedOracles", unbonded)]),
+  ];
+}
