@@ -124,7 +124,11 @@ export async function goOn(upgrade: Upgrade, hourCount: number): Promise<void> {
   if (!hasDemo) {
     // A payment date voids an order, so only a folder that has had no further one can fill it.
     await fund({ provider: job.provider, addresses }, buyer, buyer.address, parseUnits("10", 6));
-    const fill = rackbond(ROOT, "invest fill --order order.json --shares 1", buyer);
+    const fill = rackbond(
+      ROOT,
+      "invest fill --order order.json --side buy --class 0 --shares 1 --limit-price 2",
+      buyer,
+    );
     report("invest fills the older order", await faultsOf(fill));
   }
   await checkLeaving(upgrade, job).catch((error: unknown) => report("exit runs to its end", faultOf(error)));

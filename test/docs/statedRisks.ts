@@ -21,7 +21,6 @@ export const STATED_RISKS: Record<string, TestName[]> = {
   "docs/rules/threats.md#offices": [["findings/facility/officesChooseTheBidder", "chooses who may bid"]],
   "docs/rules/threats.md#a-false-portal": [
     ["server/signing/applicationHash", "is believed under its id at the first reading"],
-    ["server/signing/strangersDebts", "is paid by its number alone"],
   ],
   "docs/rules/deal.md#8-limits": [
     ["findings/facility/unpaidFeeAndPausedDraws", "small losses that stay"],

@@ -91,16 +91,16 @@ describe("a lessee", function () {
     await lookAt(page, "lessee-invoice");
   });
 
-  it("has the invoice paid by an agent that knows only its number", async () => {
+  it("has the invoice paid by an agent that names the lessee", async () => {
     const agent = await stage.tryAs("buyer");
     await agent.page.goto("/lessee");
     await unfold(agent.page, "Pay for somebody else");
     await agent.page.getByLabel("Invoice or lease number").fill(`RB-${leaseId}-002`);
     await button("Open the lease", agent.page).click();
+    const { lessee: paidFor } = (await leases().lease(leaseId)).terms;
+    await agent.page.getByLabel("Lessee that you pay for").fill(paidFor);
     await button("Pay", agent.page).click();
-    await agent.page.getByRole("dialog").getByText("You are paying for another account").waitFor();
     await agent.page.getByRole("row", { name: "Payee of" }).getByText(stage.job.world.cast.operator.address).waitFor();
-    await agent.page.getByRole("dialog").getByRole("checkbox").check();
     await confirmAll(agent.page);
     await agent.context.close();
     expect((await status()).owedAssets).to.equal(0n);

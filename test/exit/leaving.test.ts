@@ -134,7 +134,7 @@ describe("leaving with all servers gone", function () {
     expect(await w.cashOf(w.holder)).to.be.above(await contracts.classToken(place.classTokens[0]!).balanceOf(w.holder));
     expect(await w.cashOf(cast.equity)).to.be.above(0n);
     await rackbond(cast.lender, "invest order --side sell --shares 1000 --total-price 1000");
-    await rackbond(w.holder, "invest fill --order order.json");
+    await rackbond(w.holder, "invest fill --order order.json --side buy --class 0 --shares 1000 --limit-price 1");
     expect(await contracts.classToken(classTokens[0]!).balanceOf(w.holder)).to.equal(1000n * USD);
   });
 

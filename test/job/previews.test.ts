@@ -143,7 +143,8 @@ describe("Commands played to their end", () => {
       it("a sale by an order file, and a claim", async () => {
         const order = `invest order --class 1 --side sell --shares ${some(100_000)} --price-per-share 0.90 --with-accrued`;
         await w.done(w.alice, order);
-        await expectMoved(w.bob, "invest fill --order order.json", "paidAssets", -1);
+        const fill = `invest fill --order order.json --side buy --class 1 --shares ${some(100_000)} --limit-price 0.90`;
+        await expectMoved(w.bob, fill, "paidAssets", -1);
         await expectMoved(w.alice, "invest claim --class 1", "gotAssets", 1);
       });
 

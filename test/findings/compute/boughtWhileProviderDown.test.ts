@@ -60,7 +60,7 @@ describe("Finding: hours of a seller whose provider is down", function () {
     const key = g.key("buyer").accessKey;
     const texts = { series: seriesId, allocation: "1", gpus: "8", hours: "2", price: "2", key };
     return await planFromTexts(action, context, texts).then(
-      ({ warnings = [] }) => `planned ${warnings.map(({ en }) => en).join(" ")}`,
+      ({ warnings = [] }) => `planned ${warnings.map(({ en, loss = "" }) => `${loss} ${en}`).join(" ")}`,
       String,
     );
   }
@@ -95,10 +95,23 @@ describe("Finding: hours of a seller whose provider is down", function () {
     it(title, async () => {
       signal(state);
       const url = await startApi();
-      for (const action of [BUY, RENT, ORDER]) expect(await shownBy(url, action), action.name).to.match(shown);
+      expect((await shownBy(url, BUY)).includes("providerDown")).to.equal(state !== "Ready");
+      for (const action of [RENT, ORDER]) expect(await shownBy(url, action), action.name).to.match(shown);
       await send(s.marketOf(s.alice).allocate(await s.buy(s.alice, BigInt(seriesId), 1, 2, 8), 8, "key"));
       expect(await shownBy(url, EXTEND), "an extension keeps the buyer's files").to.match(/^planned/);
     });
+
+  it("are bought by the command only if they begin after a day, or the buyer accepts that", async () => {
+    const buy = (more = "") => run(`buy --series ${seriesId} --hours 1 --gpus 8 --price 2${more}`);
+    expect((await buy(" --dry-run")).code).to.equal(0);
+    signal("Down");
+    const before = await balance();
+    expect((await buy(" --from +23h")).said)
+      .to.contain("is not running")
+      .and.contain("add --accept-provider-down");
+    expect(await balance()).to.equal(before);
+    for (const more of [" --from +25h", " --accept-provider-down"]) expect((await buy(more)).code, more).to.equal(0);
+  });
 
   it("are not ordered by the command, and an earlier order is filled only when the provider is back", async () => {
     await order();

@@ -4,11 +4,10 @@ import { MaxUint256, ZeroAddress, id } from "ethers";
 import { termsOf } from "../../../server/model/offers.ts";
 import { signOrder, type Order } from "../../../server/protocol/order.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
-import { DAY } from "../../contracts/facilityWorld.ts";
 import { TEMPLATE, withWorld, type CommandWorld } from "../facility/commandWorld.ts";
 
 // Bob holds the example's equity, and has agreed to buy some of Alice's tranche A. The file that she hands him is a bid
-// for all his equity. Only his flags can tell that from a sale that he means, so without them just the price is judged.
+// for all his equity. Only his flags can tell that from a sale that he means, so they are required.
 
 describe("Findings: invest fill, of another order than was agreed", function () {
   this.timeout(900_000);
@@ -24,7 +23,7 @@ describe("Findings: invest fill, of another order than was agreed", function () 
   });
 
   /** Returns what Bob has lost in shares, and got in money. */
-  async function fillBid(centsPerShare: bigint, flags = "") {
+  async function fillBid(centsPerShare: bigint, flags: string) {
     const [equity, had] = [deal.tokens[1]!, await deal.cashOf(w.bob)];
     const shares = await equity.balanceOf(w.bob);
     const order: Order = {
@@ -40,38 +39,27 @@ describe("Findings: invest fill, of another order than was agreed", function () 
     return { soldShares, said: `he got ${(await deal.cashOf(w.bob)) - had}\n${text}` };
   }
 
+  const MEANT = { side: "sell", class: "1", shares: "10", "limit-price": "1.33" };
+  const nameFlags = (changes: Record<string, string | undefined> = {}) =>
+    Object.entries({ ...MEANT, facility: deal.address, ...changes })
+      .flatMap(([name, value]) => (value === undefined ? [] : ` --${name} ${value}`))
+      .join("");
+
+  it("sells nothing unless he names the side, the tranche, the shares and a limit", async () => {
+    for (const name of Object.keys(MEANT)) {
+      const { soldShares, said } = await fillBid(133n, nameFlags({ [name]: undefined }));
+      expect([soldShares, said.includes(`--${name}`)], said).to.deep.equal([0, true]);
+    }
+  });
+
   it("holds: refuses 1.30 a share, which is 12 % below the value after haircuts", async () => {
-    expect((await fillBid(130n)).said).to.contain("Invest_FarPrice");
+    expect((await fillBid(130n, nameFlags({ "limit-price": "1.30" }))).said).to.contain("Invest_FarPrice");
   });
 
-  it("sells no equity at 1.33 a share if he names another side, tranche or price", async () => {
-    for (const flags of [" --side buy", ` --class 0 --facility ${deal.address}`, " --limit-price 1.34"])
-      expect((await fillBid(133n, flags)).said, flags).to.contain("which is not what you have named");
-    const meant = ` --side sell --class 1 --facility ${deal.address} --limit-price 1.33 --shares 10`;
-    expect((await fillBid(133n, meant)).soldShares).to.equal(10);
-  });
-
-  it("sells none if he names only a facility, and the order's tranche is of another", async () => {
-    const { soldShares, said } = await fillBid(133n, ` --shares 10 --facility ${w.alice.address}`);
-    expect(soldShares, said).to.equal(0);
-    expect(said).to.contain("which is not what you have named");
-    expect((await fillBid(133n, ` --shares 10 --facility ${deal.address}`)).soldShares).to.equal(10);
-  });
-
-  it("holds: sells at 1.33 without a flag, as a seller's released script does", async () => {
-    expect((await fillBid(133n, " --shares 10")).soldShares).to.equal(10);
-  });
-
-  it("sells none at 0.90 while a new input has voided the appraisal", async () => {
-    await w.valuation.rate(w.lessee, { asOfAt: await w.time.latest(), maxAgeSec: 400 * DAY, lesseeBucket: 4 });
-    const { soldShares, said } = await fillBid(90n);
-    expect(soldShares, said).to.equal(0);
-    expect(said).to.contain("Invest_FarPrice");
-    for (const [cents, flags] of [
-      [133n, ""],
-      [90n, " --limit-price 0.90"],
-      [90n, " --accept-price"],
-    ] as const)
-      expect((await fillBid(cents, ` --shares 10${flags}`)).soldShares, flags).to.equal(10);
+  it("sells only the shares that he names, and none if he names another side, tranche, price or token", async () => {
+    for (const other of [{ side: "buy" }, { class: "0" }, { "limit-price": "1.34" }, { asset: deal.classTokens[0]! }])
+      expect((await fillBid(133n, nameFlags(other))).said).to.contain("ask its maker for the agreed order");
+    expect((await fillBid(133n, nameFlags({ facility: w.alice.address }))).soldShares).to.equal(0);
+    expect((await fillBid(133n, nameFlags())).soldShares).to.equal(10);
   });
 });

@@ -29,17 +29,20 @@ describe("Findings: invest fill, of an order in another token", function () {
     const exchange = await w.ethers.getContractAt("ShareExchange", w.addresses.exchange);
     const signature = await signOrder(w.bob, domainOf(await exchange.eip712Domain()), order);
     w.write("order.json", JSON.stringify({ order: termsOf(order), signature }));
-    return await w.run(w.alice, `invest fill --order order.json${more}`);
+    // She names whatever the file says, so only the check of the price is left.
+    const side = terms.isSell ? "--side buy --limit-price 10000000" : "--side sell --limit-price 0";
+    const named = `--facility ${deal.address} --class ${terms.shareToken === senior ? 0 : 1} --asset ${terms.asset}`;
+    return await w.run(w.alice, `invest fill --order order.json ${side} ${named} --shares 10${more}`);
   }
 
   it("holds: refuses ten shares for 6,500,000 dollars", async () => {
     const terms = { shareToken: equity, shares: 10n * w.unit, asset: dollar, assets: 6_500_000n * w.unit };
-    expect((await fill({ ...terms, isSell: true }, " --shares 10")).text).to.contain("Invest_FarPrice");
+    expect((await fill({ ...terms, isSell: true })).text).to.contain("Invest_FarPrice");
   });
 
   it("refuses ten shares for all of the taker's tranche A", async () => {
     const terms = { shareToken: equity, shares: 10n * w.unit, asset: senior, assets: 6_500_000n * w.unit };
-    await fill({ ...terms, isSell: true }, " --shares 10");
+    await fill({ ...terms, isSell: true });
     expect(deal.whole(await deal.tokens[0]!.balanceOf(w.alice))).to.equal(6_500_000);
   });
 
@@ -53,7 +56,7 @@ describe("Findings: invest fill, of an order in another token", function () {
     const other = await w.ethers.deployContract("MockCoin", [8]);
     await other.mint(w.alice, 10n ** 10n);
     const terms = { shareToken: equity, shares: 10n * w.unit, asset: other.target as string, assets: 10n ** 10n };
-    await fill({ ...terms, isSell: true }, " --shares 10");
+    await fill({ ...terms, isSell: true });
     expect(await other.balanceOf(w.alice)).to.equal(10n ** 10n);
   });
 
@@ -74,7 +77,7 @@ describe("Findings: invest fill, of an order in another token", function () {
       asset: senior,
       assets: 10n ** 12n,
     });
-    expect(text).to.contain("is not a tranche of this deployment").and.to.contain("Invest_FarPrice");
+    expect(text).to.contain("is not the tranche that you have named");
   });
 
   it("refuses a bid that pays for tranche A in other shares", async () => {
@@ -98,11 +101,12 @@ describe("Findings: invest fill, of an order in another token", function () {
       it(`makes, fills and cancels an order to ${side}`, async () => {
         const [maker, taker] = side === "sell" ? [w.alice, w.bob] : [w.bob, w.alice];
         await w.done(maker, order(side, "1.00"));
-        expect((await w.done(taker, "invest fill --order order.json --shares 20")).text).to.contain("1.0000");
+        const take = `invest fill --order order.json --side ${side === "sell" ? "buy" : "sell"} --class ${symbol} --limit-price 1`;
+        expect((await w.done(taker, `${take} --shares 20`)).text).to.contain("1.0000");
         expect(await deal.tokens[0]!.balanceOf(w.bob)).to.equal(20n * w.unit);
-        expect((await w.run(taker, "invest fill --order order.json --shares 81")).text).to.contain("up to 80");
+        expect((await w.run(taker, `${take} --shares 81`)).text).to.contain("up to 80");
         await w.done(maker, "invest cancel --order order.json");
-        expect((await w.run(taker, "invest fill --order order.json")).text).to.contain("Invest_NotFillable");
+        expect((await w.run(taker, `${take} --shares 1`)).text).to.contain("Invest_NotFillable");
       });
 
     it("takes a fee limit up to the exchange's", async () => {

@@ -47,10 +47,11 @@ describe("Batches that are executed after a fire", function () {
 
   it("stays a risk: shares are bought at a price that the advised dry run refuses by then", async () => {
     await w.done(w.alice, "invest order --class 0 --side sell --shares 1000000 --price-per-share 0.97 --days 14");
-    const { calls, batch } = await w.save(safe.address, "invest fill --order order.json");
+    const fill = "invest fill --order order.json --side buy --class 0 --shares 1000000 --limit-price 0.97";
+    const { calls, batch } = await w.save(safe.address, fill);
     expect(batch).to.match(/dry.run/);
     await burn();
-    expect((await w.run(safe.address, "invest fill --order order.json --dry-run")).text).to.contain("Invest_FarPrice");
+    expect((await w.run(safe.address, `${fill} --dry-run`)).text).to.contain("Invest_FarPrice");
     await accepted(safe.execute(calls));
     expect(20_000_000 - (await loan.cashOf(safe.address)), "what the Safe pays").to.be.above(960_000);
   });

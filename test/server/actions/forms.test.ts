@@ -1,12 +1,13 @@
+import { rejects } from "node:assert/strict";
+
 import { expect } from "chai";
 import type { Wallet } from "ethers";
 
 import type { Action, Plan } from "../../../server/actions/action.ts";
 import { BUY } from "../../../server/actions/compute/buying.ts";
-import { DUPLICATE_WORDS } from "../../../server/actions/duplicates/words.ts";
 import { planFromTexts } from "../../../server/actions/fields.ts";
 import { figureText } from "../../../server/actions/figures.ts";
-import { payInvoice } from "../../../server/actions/lessee/paying.ts";
+import { payInvoice, prepayRent } from "../../../server/actions/lessee/paying.ts";
 import { postBond } from "../../../server/actions/operator/bonds.ts";
 import { START_ACTIONS } from "../../../server/actions/operator/financing.ts";
 import { collectRent } from "../../../server/actions/operator/leases.ts";
@@ -30,18 +31,20 @@ describe("a plan from typed texts", () => {
     const asset = await unitOf({ contracts }, deployment.addresses.asset);
     return await planFromTexts(action, { deployment, provider, contracts, account, asset }, texts);
   }
-  const warningsOf = ({ warnings = [] }: Plan) => warnings.map(({ en }) => en).join("\n");
   const figuresOf = ({ effects }: Plan) => effects.map(({ after }) => figureText(after)).join("\n");
 
-  it("warns before it pays somebody else's invoice or bond", async () => {
-    const uncompared = DUPLICATE_WORDS.unknown([{ lotId: 3n }])[0]!.en; // these plans have no device lists
-    const cases: [Action, Wallet, Record<string, string>, string][] = [
-      [payInvoice, s.cast.lessees[0]!, { lease: "1", month: "1" }, ""],
-      [postBond, s.cast.operator, { lot: "3", amount: "5" }, uncompared],
+  it("pays somebody else's lease or deposit only for the account that is named", async () => {
+    const [lessee, operator] = [s.cast.lessees[0]!, s.cast.operator];
+    const cases: [Action, Wallet, Record<string, string>, string, string][] = [
+      [payInvoice, lessee, { lease: "1", month: "1" }, "lessee", "Lease_OtherLessee"],
+      [prepayRent, lessee, { lease: "1", amount: "5" }, "lessee", "Lease_OtherLessee"],
+      [postBond, operator, { lot: "3", amount: "5" }, "operator", "Operator_OthersLot"],
     ];
-    for (const [action, owner, texts, toOwner] of cases) {
-      expect(warningsOf(await planOf(action, s.bob, texts)), action.name).to.include(owner.address);
-      expect(warningsOf(await planOf(action, owner, texts)), action.name).to.equal(toOwner);
+    for (const [action, owner, texts, field, code] of cases) {
+      for (const named of [{}, { [field]: s.alice.address }])
+        await rejects(planOf(action, s.bob, { ...texts, ...named }), { code });
+      await planOf(action, s.bob, { ...texts, [field]: owner.address });
+      await planOf(action, owner, texts);
     }
   });
 

@@ -148,7 +148,8 @@ describe("a deployment of 0.10.0", function () {
   });
 
   it("takes rent, and lets a holder sell", async () => {
-    await s.done(s.investor, "lessee prepay --lease 1 --amount 100");
+    const { lessee } = (await s.contracts.leases.lease(1)).terms;
+    await s.done(s.investor, `lessee prepay --lease 1 --amount 100 --lessee ${lessee}`);
     const shares = s.contracts.classToken(s.deployment.facilities[0]!.classTokens[0]!);
     const before = await shares.balanceOf(s.investor);
     await s.done(s.borrower, "invest order --class 0 --side sell --shares 100 --price-per-share 1 --days 7");

@@ -483,15 +483,15 @@ describe("the limits of rackbond govern", () => {
   describe("for rates and currencies", () => {
     const last = (rateE7: bigint, publishedAt = 1n) => ({ "referenceRates.rateBefore": { rateE7, publishedAt } });
     const check = casesOf({ ...USUAL, ...last(400_000n) }, (chain) => {
-      const intent = publishing("SOFR", { dryRun: true, ...(chain.answers["flags"] as object) });
+      const intent = publishing("SOFR", chain.answers["flags"] as object);
       return quietly(chain, async () => actsIn(await intent(governanceOf(chain), ME)));
     });
     for (const rate of [300_000n, 500_000n]) check(`publishes ${rate} after 400000`, { flags: { rate } }, "call it");
     for (const rate of [299_999n, 500_001n])
-      check(`doubts ${rate} after 400000`, { flags: { rate } }, "Config_Argument");
+      check(`doubts ${rate} after 400000`, { flags: { rate } }, "Loss_NotAccepted");
     check("publishes a jump that is accepted", { flags: { rate: 900_000n, acceptRate: true } }, "call it");
     check("publishes a first rate of 20 %", { ...last(0n, 0n), flags: { rate: 2_000_000n } }, "call it");
-    check("doubts a higher first one", { ...last(0n, 0n), flags: { rate: 2_000_001n } }, "Config_Argument");
+    check("doubts a higher first one", { ...last(0n, 0n), flags: { rate: 2_000_001n } }, "Loss_NotAccepted");
     check("proposes a rate if the role has a delay", { ...delayed(1n), flags: { rate: 400_000n } }, "propose it");
 
     const flags = { feed: at("feed"), maxAgeHours: 168n, baseRate: 1n };

@@ -140,13 +140,33 @@ for (const isOlder of [false, true])
         await delay("ADMIN", world.cast.admin, 5 * DAY_SEC);
         const { authority, telemetry } = as(world.cast.admin);
         const { oracles } = calls[0]!.arguments as { oracles: string[] };
-        const data = INTERFACES.telemetry.encodeFunctionData("setConfig", [oracles, 1, 2 ** 40]);
+        const data = INTERFACES.telemetry.encodeFunctionData("setConfig", [oracles, 1, Date.UTC(2027, 0) / 1000]);
         await send(authority.schedule(telemetry, data, 0));
         await pass(5 * DAY_SEC);
         const { said, done } = await govern(
           `execute ${await authority.hashOperation(world.cast.admin, telemetry, data)}`,
         );
         expect([done, said.includes("were not proposed with it")]).to.deep.equal(["execute setConfig", true]);
+      });
+
+      it("is refused for more than ten years, however it is made, and such a proposal can be cancelled", async () => {
+        const { admin } = world.cast;
+        const { authority, telemetry } = as(admin);
+        const signers = [...(await telemetry.signers())];
+        const until = (day: string) => `telemetry.setConfig ${signers.join()} 1 ${day}`;
+        const expectRefused = async (line: string) =>
+          expect((await run(admin, line)).said, line).to.contain("within ten years");
+        await govern(`call ${until("2035-12-01")} --dry-run`);
+        for (const flags of ["", " --renewal", ` --as ${admin.address}`])
+          await expectRefused(`call ${until("2036-06-01")}${flags}`);
+        await delay("ADMIN", admin, 5 * DAY_SEC);
+        await expectRefused(`propose ${until("2036-06-01")} --no-rehearsal`);
+        const data = INTERFACES.telemetry.encodeFunctionData("setConfig", [signers, 1, 2 ** 40]);
+        await send(authority.schedule(telemetry, data, 0));
+        await pass(5 * DAY_SEC);
+        const id = await authority.hashOperation(admin, telemetry, data);
+        await expectRefused(`execute ${id}`);
+        await govern(`cancel ${id}`);
       });
 
       it("appoints without the check, and warns, while the access manager has no money or the token is paused", async () => {

@@ -27,7 +27,7 @@ const BLOCKS = [
     commands: [
       "positions",
       "order --class 0 --side sell --shares 100 --total-price 99.50 --accrued 5 --days 7 --out order.json",
-      "fill --order order.json --shares 60",
+      "fill --order order.json --side buy --class 0 --shares 60 --limit-price 0.995",
       "cancel --order order.json",
       "transfer --class 0 --to $OTHER --shares 10 --dry-run",
       "transfer --class 0 --to $OTHER --shares 10",
@@ -104,6 +104,9 @@ describe("rackbond invest", function () {
       .filter(Boolean)
       .map((line) => JSON.parse(line) as Record<string, unknown>);
   };
+  /** Takes the other side of an order, whose file follows. */
+  const fill = (side: string) =>
+    `npm run rackbond -- invest fill --side ${side === "buy" ? "sell" : "buy"} --class 0 --shares 10 --limit-price 0.9 --order`;
   const sharesOf = async (wallet: Wallet) =>
     stage.contracts.classToken(stage.world.deployment.facilities[0]!.classTokens[0]!).balanceOf(wallet.address);
 
@@ -227,7 +230,7 @@ describe("rackbond invest", function () {
       expect(recoverAddress(signed.digest, signed.signature)).to.equal(investor.address);
       expect(orderHash(domain, order)).to.equal(result!["orderHash"]);
     }
-    await done("npm run rackbond -- invest fill --order buy.json", other);
+    await done(`${fill("buy")} buy.json`, other);
   });
 
   it("fills no order from a file that gives a token which the deployment does not know", async () => {
@@ -238,14 +241,15 @@ describe("rackbond invest", function () {
       const signed = JSON.parse(readFileSync(join(stage.folder, `${side}.json`), "utf8")) as { order: object };
       const order = { ...signed.order, [given]: investor.address };
       writeFileSync(join(stage.folder, "imitation.json"), JSON.stringify({ ...signed, order }));
-      const { code, said } = await run("npm run rackbond -- invest fill --order imitation.json", other);
-      expect([code, said.includes("Invest_UnknownToken")], said).to.deep.equal([1, true]);
+      const { code, said } = await run(`${fill(side)} imitation.json`, other);
+      expect([code, said.includes("Invest_OtherOrder")], said).to.deep.equal([1, true]);
     }
   });
 
   it("fills an order for a class whose facility is newer than the deployment file", async () => {
     const deployment = JSON.parse(readFileSync(join(stage.folder, "deployment.json"), "utf8")) as object;
     writeFileSync(join(stage.folder, "older.json"), JSON.stringify({ ...deployment, facilities: [] }));
-    await done("npm run rackbond -- invest fill --order sell.json --deployment older.json --dry-run", other);
+    const facility = stage.world.deployment.facilities[0]!.address;
+    await done(`${fill("sell")} sell.json --facility ${facility} --deployment older.json --dry-run`, other);
   });
 });

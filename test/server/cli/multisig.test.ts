@@ -307,7 +307,7 @@ describe("commands for accounts without a key", function () {
   it("gives a custodian plain calls, and waits until all are shown to be sent", async () => {
     const key = world.cast.saver.connect(world.provider);
     await send(coin().mint(key.address, 1_000n * USD));
-    const line = `invest fill --order order.json --shares 10 --accept-price --as ${key.address}`;
+    const line = `invest fill --order order.json --side buy --class 0 --shares 10 --limit-price 1 --accept-price --as ${key.address}`;
     const { calls, safeFile } = await printed(line);
     const hashes: string[] = [];
     for (const { to, data } of calls) hashes.push((await send(key.sendTransaction({ to, data }))).hash);

@@ -48,7 +48,7 @@ describe("Finding: a stablecoin's refusal was unexplained, and came after the ap
     [lessee, "lessee prepay --lease 1 --amount 10"],
     [world.cast.operator, "operator bond --lot 1 --amount 10"],
     [buyer, "invest supply --amount 10"],
-    [buyer, "invest fill --order sell.json --shares 10 --accept-price"],
+    [buyer, "invest fill --order sell.json --side buy --class 0 --shares 10 --limit-price 1 --accept-price"],
   ];
 
   before(async () => {
@@ -129,7 +129,12 @@ describe("Finding: a stablecoin's refusal was unexplained, and came after the ap
       it("pays nothing into a blocklisted wallet: no claim, and no price for its order", async () => {
         await send(token.setBlocklisted(holder, true));
         await refused(holder, "invest claim --class 0", holder.address, intoListed);
-        await refused(buyer, "invest fill --order sell.json --shares 10 --accept-price", holder.address, intoListed);
+        await refused(
+          buyer,
+          "invest fill --order sell.json --side buy --class 0 --shares 10 --limit-price 1 --accept-price",
+          holder.address,
+          intoListed,
+        );
         await send(token.setBlocklisted(buyer, true));
         await refused(buyer, "exit close --yes", buyer.address, intoListed);
       });

@@ -250,7 +250,9 @@ describe("deadlines: the rules", () => {
 
     it("pay only the invoice that their text names, also for a portal of 0.9.0", () => {
       const { leaseId, target, accounts } = invoice;
-      const own = `rackbond lessee pay --lease ${leaseId} --invoice ${target} --lessee ${accounts[0]}`;
+      const own = `rackbond lessee pay --lease ${leaseId} --invoice ${target}`;
+      const asked = checkCommand(invoice, { portal: API, account: accounts[0] });
+      expect(commandLine(asked.command!)).to.equal(`${own} --lessee ${accounts[0]}`);
       expect(commandLine(check(invoice, { command: ["lessee", "pay", "--invoice", target!] }).command!)).to.equal(own);
       for (const lie of [{ target: "RB-99-001", leaseId: "99" }, { accounts: [OFFICE, LESSEE] }])
         expect(check(invoice, lie).command).to.equal(null);

@@ -59,13 +59,13 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
     return { id: hosts[0]!.allocationId, waits: hosts[0]!.waits, identityFile };
   }
 
-  /** Pays without asking the bastion. Returns the allocation. */
+  /** Pays whatever the bastion says. Returns the allocation. */
   async function payUnchecked(by: Wallet, hourCount: number) {
     const folder = `${s.variablesOf(by).HOME}/.rackbond/ssh`;
     const { file } = kept({ folder }, await freshIdentity(mkdtempSync(s.ground.at("key-"))));
     const { rightIds } = await s.json<{ rightIds: string[] }>(
       by,
-      `buy --series ${seriesId} --hours ${hourCount} --gpus 8 --price 3`,
+      `buy --series ${seriesId} --hours ${hourCount} --gpus 8 --price 3 --accept-provider-down`,
     );
     return (await s.json<{ allocationId: string }>(by, `use --right ${rightIds[0]!} --key ${file}.pub`)).allocationId;
   }

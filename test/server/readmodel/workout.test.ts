@@ -182,7 +182,7 @@ describe("deals in trouble, as holders see them", () => {
       RACKBOND_DEPLOYMENT: "public.json",
     };
     for (const words of [
-      "fill --order order.json",
+      `fill --order order.json --class ${symbol} --side sell --limit-price 1`,
       `buy --class ${symbol} --limit-price 1 --api ${program.apiUrl}`,
       `order --class ${symbol} --side sell --price-per-share 1 --out other.json`,
     ])

@@ -134,7 +134,7 @@ describe("the yield to worst of a live facility", () => {
     const api = `--api ${program.apiUrl} --dry-run`;
     expect(figureIn(await invest(`${order} 3 --side buy --accept-price ${api}`))).to.match(/^a loss of/);
     expect(await invest(`${order} 0.95 --side sell`, world.cast.equity)).not.to.contain("worst");
-    const fill = "fill --order order.json --shares 100";
+    const fill = `fill --order order.json --side buy --facility ${address} --class 1 --shares 100 --limit-price 0.95`;
     expect(figureIn(await invest(`${fill} ${api}`))).to.match(/^[\d.]+ %$/);
     expect(figureIn(await invest(`${fill} --dry-run`))).to.equal("not known");
   });

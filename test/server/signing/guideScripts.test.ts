@@ -71,8 +71,10 @@ describe("a guide's script with a true portal", function () {
 
   it("lists and pays invoices, also as a paying agent, and hears of them", async () => {
     const { leaseId, number } = await plantInvoice(s, 12n * USD, s.bob);
-    await runEach(/^lessee (pay|invoices) /, s.alice, () => ({ LEASE: leaseId, INVOICE: number }));
-    await runEach(/^lessee prepay /, s.alice, () => ({ LEASE: "1" }));
+    const named = () => ({ LEASE: leaseId, INVOICE: number });
+    await runEach(/^lessee (pay (?!.*--lessee )|invoices )/, s.bob, named);
+    await runEach(/^lessee pay .*--lessee /, s.alice, named);
+    await runEach(/^lessee prepay /, s.cast.lessees[0]!, () => ({ LEASE: "1" }));
     await runEach(/^(deadlines|sponsor status) /, s.bob, () => ({ SPV: s.bob.address, FACILITY: s.facility }));
     const recipients = [{ email: "a@example.org", subjects: ["BondShort"] }];
     const smtp = { host: "127.0.0.1", from: "b@example.org" };
@@ -102,7 +104,7 @@ describe("a guide's script with a true portal", function () {
     await s.done(operator, `sponsor draft --application ${ID} --lots ${FREE}`);
     const { draftId } = (await s.api.list<{ draftId: string }>("/v1/lease-drafts", operator))[0]!;
     await s.done(s.bob, `lessee sign --draft ${draftId}`);
-    await s.done(operator, `operator lease open --lot ${FREE}`);
+    await s.done(operator, `operator lease open --draft ${draftId}`);
     for (const role of ["risk", "issuer"] as const) {
       await send(s.as(admin).authority.grantRole(AUTHORITY_ROLES.indexOf(role), operator, 0));
       await s.done(operator, `sponsor approve --application ${ID}`);

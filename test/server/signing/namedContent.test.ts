@@ -12,10 +12,9 @@ import { creationOf } from "../../../server/model/deal/creation.ts";
 import { raiseEndOf } from "../../../server/model/deal/raiseEnd.ts";
 import { calendarOf, facilityTermsOf } from "../../../server/model/dealTerms.ts";
 import { send } from "../../../server/protocol/contracts.ts";
-import { hashTerms, lapseAtOf, openingData, signTerms, termsDigest } from "../../../server/protocol/leaseTerms.ts";
+import { hashTerms, openingData, signTerms, termsDigest } from "../../../server/protocol/leaseTerms.ts";
 import type { LeaseDraft } from "../../../server/protocol/leasing/drafts.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
-import type { CredentialRequest } from "../../../server/schemas/credentials.ts";
 import type { Application } from "../../../server/schemas/applications.ts";
 import type { PublishedProspectus } from "../../../server/schemas/prospectus.ts";
 import { runHere, runShell } from "../../worlds/commands.ts";
@@ -33,8 +32,6 @@ describe("command lines that only name their content", () => {
   let portal: Awaited<ReturnType<typeof serve>>;
   let reset: () => Promise<void>;
   let testCount = 0;
-  /** A request that the API carries out, but that is answered with an error. */
-  let failing: string | undefined;
   /** By the method and the path of a request. */
   let changes: Record<string, (answer: never) => object>;
 
@@ -74,9 +71,7 @@ describe("command lines that only name their content", () => {
         const real = await api.app.inject({ method: method as "GET", url, headers, payload, remoteAddress });
         const change = changes[`${method} ${url.split("?")[0]}`];
         const { "content-length": _, ...kept } = real.headers;
-        response
-          .writeHead(failing === `${method} ${url}` ? 422 : real.statusCode, kept)
-          .end(change ? JSON.stringify(change(real.json())) : real.rawPayload);
+        response.writeHead(real.statusCode, kept).end(change ? JSON.stringify(change(real.json())) : real.rawPayload);
       });
     });
     await s.provider.send("anvil_setBalance", [STRANGER.address, toQuantity(parseEther("1"))]);
@@ -109,11 +104,6 @@ describe("command lines that only name their content", () => {
   };
   const requesting = (country: string, category: string) =>
     done(STRANGER, `rackbond credential request --contact x@example.org --country ${country} --category ${category}`);
-  const signed = async () => {
-    const path = `/v1/accounts/${STRANGER.address}/permission`;
-    const { credential } = (await api.get<{ requests: CredentialRequest[] }>(path, STRANGER)).requests[0]!;
-    return credential && `${credential.country} ${credential.category}`;
-  };
 
   describe("honest: in a script that was started from a terminal, no question stops", () => {
     const unasked = async (by: Wallet, line: string, more = {}) => {
@@ -121,12 +111,7 @@ describe("command lines that only name their content", () => {
       expect({ code, isAsked: said.includes("[y/N]") }, said).to.deep.equal({ code: 0, isAsked: false });
     };
     it("the opening of a lease", async () => {
-      await drafted();
-      await unasked(s.cast.operator, `operator lease open --lot ${FREE}`);
-    });
-    it("the opening of a lease that was drafted on another machine", async () => {
-      await drafted({ HOME: join(s.folder, "elsewhere") });
-      await unasked(s.cast.operator, `operator lease open --lot ${FREE}`);
+      await unasked(s.cast.operator, `operator lease open --draft ${(await drafted()).draftId}`);
     });
     it("the signing of a credential", async () => {
       await requesting("Japan", "Professional");
@@ -144,25 +129,13 @@ describe("command lines that only name their content", () => {
     const terms = { ...own.terms, lessee: STRANGER.address, periodCount: 240, baseRentAssets: "1", payment };
     const domain = domainOf(await s.contracts.leases.eip712Domain());
     const other = { draftId: termsDigest(domain, terms), terms, signature: await signTerms(STRANGER, domain, terms) };
-    changes["GET /v1/lease-drafts"] = ({ items }: { items: LeaseDraft[] }) => ({
-      items: [{ ...items.find(({ draftId }) => draftId === own.draftId), ...other }],
-      next: null,
-    });
-    await run(s.cast.operator, `rackbond operator lease open --lot ${FREE}`);
+    changes[`GET /v1/lease-drafts/${own.draftId}`] = (real: LeaseDraft) => ({ ...real, ...other });
+    await run(s.cast.operator, `rackbond operator lease open --draft ${own.draftId}`);
+    expect(await run(s.cast.operator, `rackbond operator lease open --lot ${FREE}`)).to.include({ code: 2 });
     expect(await rentOfLot()).to.equal("none");
     changes = {};
     await done(s.cast.operator, `rackbond operator lease open --draft ${own.draftId}`);
     expect(await rentOfLot()).to.equal(String(14_000n * USD));
-  });
-
-  it("abuse: sign no other request than the one that was listed", async () => {
-    await requesting("Japan", "Professional");
-    await done(s.cast.kycProvider, "rackbond credential list");
-    await requesting("Singapore", "Institutional");
-    await run(s.cast.kycProvider, `rackbond credential sign --holder ${STRANGER.address}`);
-    expect(await signed()).to.equal(null);
-    await done(s.cast.kycProvider, `rackbond credential list; rackbond credential sign --holder ${STRANGER.address}`);
-    expect(await signed()).to.equal("SG Institutional");
   });
 
   it("abuse: sign no document that the portal has put into the last prospectus", async () => {
@@ -190,115 +163,16 @@ describe("command lines that only name their content", () => {
     expect((await publishing("Third.")).code).to.equal(0);
   });
 
-  it("abuse: draft no lease of another application than the one that was submitted", async () => {
-    const lots = [{ model: MODEL.name, gpus: 8, country: "US", cost: "200000", lease: { rent: "12000" } }];
-    const classes = [{ principal: "50000", coupon: "8.25%" }];
-    const deal = { name: "own", ownership: "loan", start: "2026-02-01", termMonths: 24, lots, classes };
-    writeFileSync(join(s.folder, "deal.json"), JSON.stringify(deal));
-    const out = await done(s.cast.operator, `rackbond sponsor submit --deal deal.json --lessees ${s.bob.address}`);
-    const applicationId = /^applicationId: (\d+)$/m.exec(out)![1]!;
-    changes[`GET /v1/applications/${applicationId}`] = (real: Application) => ({
-      ...real,
-      lessees: [STRANGER.address],
-    });
-    await run(s.cast.operator, `rackbond sponsor draft --application ${applicationId} --lots ${FREE}`);
-    const drafts = await api.list<LeaseDraft>("/v1/lease-drafts", s.cast.operator);
-    expect(drafts.filter(({ state }) => state === "Drafted").map(({ terms }) => terms.lessee)).not.to.include(
-      STRANGER.address,
-    );
-    changes = {};
-    await done(s.cast.operator, `rackbond sponsor draft --application ${applicationId} --lots ${FREE}`);
-  });
-
   describe("a lot's drafts", () => {
-    const OPEN = `rackbond operator lease open --lot ${FREE}`;
-    const UNCHECKED = "this machine has nothing to compare it with";
     const elsewhere = () => ({ HOME: mkdtempSync(join(s.folder, "elsewhere-")) });
     const listing = (...items: LeaseDraft[]) => void (changes["GET /v1/lease-drafts"] = () => ({ items, next: null }));
     const stored = ({ draftId }: LeaseDraft) => api.get<LeaseDraft>(`/v1/lease-drafts/${draftId}`, s.cast.operator);
     const isVoided = async ({ terms }: LeaseDraft) => (await s.contracts.leases.leaseByTerms(hashTerms(terms))) !== 0n;
-    const draftingElsewhere = async (flags: string) => {
-      const line = `rackbond operator lease draft --json --lot ${FREE} --lessee ${s.bob.address} ${flags}`;
-      const other = JSON.parse(await done(s.cast.operator, line, elsewhere())) as LeaseDraft;
-      await done(s.bob, `rackbond lessee sign --draft ${other.draftId}`, elsewhere());
-      return await stored(other);
-    };
 
-    it("stay bound whatever the portal lists, and the refusal says what changed", async () => {
+    it("are not listed under a false id", async () => {
       const own = await stored(await drafted());
-      const other = await draftingElsewhere("--rent 900 --months 48");
-      for (const state of ["Withdrawn", "Opened"] as const) {
-        listing({ ...own, state }, other);
-        await done(s.cast.operator, "rackbond operator lease drafts");
-        const { code, said } = await run(s.cast.operator, OPEN);
-        expect(code).to.equal(1);
-        expect(said).to.match(
-          /rent was 14,000.00 \w+ a month and is now 900.00 .*months was 36 and is now 48.*--draft/,
-        );
-      }
-      const withdrawing = `rackbond operator lease withdraw --lot ${FREE}`;
-      expect((await run(s.cast.operator, withdrawing)).said).to.include("Seen_Changed");
-      const voided = await run(s.bob, `${withdrawing} --dry-run`);
-      expect(voided.out, "the lessee's own terms").to.include(own.draftId).and.not.include(other.draftId);
-      await done(s.cast.operator, `rackbond operator lease open --draft ${other.draftId}`);
-    });
-
-    it("include none of another lot, and none under a false id", async () => {
-      const own = await stored(await drafted());
-      listing(own);
-      expect((await run(s.cast.operator, "rackbond operator lease open --lot 1")).said).to.include("no open draft");
       listing({ ...own, terms: { ...own.terms, baseRentAssets: "1" } });
-      expect((await run(s.cast.operator, OPEN)).said).to.include("Draft_OtherTerms");
       expect((await run(s.bob, "rackbond lessee drafts")).said).to.include("Draft_OtherTerms");
-    });
-
-    it("may be several, of which the lessee signs the older", async () => {
-      await drafted();
-      await done(s.cast.operator, `rackbond operator lease draft --lot ${FREE} --lessee ${s.bob.address} --rent 9000`);
-      expect(await done(s.cast.operator, OPEN)).not.to.include(UNCHECKED);
-    });
-
-    const ENDS: Record<string, (own: LeaseDraft) => Promise<unknown>> = {
-      "voided by its lessee": ({ draftId }) => done(s.bob, `rackbond lessee withdraw --draft ${draftId}`),
-      async "not opened on its first day"({ draftId, terms }) {
-        await done(s.cast.operator, `rackbond operator lease withdraw --draft ${draftId}`, elsewhere());
-        await s.provider.send("evm_mine", [Number(lapseAtOf(terms))]);
-      },
-    };
-    for (const [how, end] of Object.entries(ENDS))
-      it(`stay bound after one was ${how}, which is not the operator's act`, async () => {
-        await end(await drafted());
-        const { draftId } = await draftingElsewhere("--rent 900");
-        expect((await run(s.cast.operator, OPEN)).said).to.include("Seen_Changed");
-        await done(s.cast.operator, `rackbond operator lease open --draft ${draftId}`);
-      });
-
-    it("include none that was withdrawn here, and stay bound", async () => {
-      const own = await stored(await drafted());
-      await done(s.cast.operator, `rackbond operator lease withdraw --lot ${FREE}`);
-      for (const one of [own, await draftingElsewhere("--rent 900")]) {
-        listing(one);
-        expect((await run(s.cast.operator, OPEN)).said).to.include(`id was ${own.draftId} (withdrawn)`);
-      }
-    });
-
-    it("include one that the portal has answered with an error", async () => {
-      const line = `rackbond operator lease draft --lot ${FREE} --lessee ${s.bob.address} --rent 14000`;
-      failing = "POST /v1/lease-drafts";
-      expect((await run(s.cast.operator, line)).code).to.equal(1);
-      failing = undefined;
-      await draftingElsewhere("--rent 900");
-      expect((await run(s.cast.operator, OPEN)).said).to.include("rent was 14,000.00");
-    });
-
-    it("give way to a later lease after one was opened", async () => {
-      const own = await drafted();
-      await done(s.cast.operator, `rackbond operator lease open --draft ${own.draftId}`, elsewhere());
-      const terms = { ...own.terms, salt: id("later") };
-      const draftId = termsDigest(domainOf(await s.contracts.leases.eip712Domain()), terms);
-      listing({ ...(await stored(own)), terms, draftId, state: "Drafted" });
-      const line = `rackbond operator lease withdraw --lot ${FREE} --dry-run`;
-      expect(await done(s.cast.operator, line)).to.include(UNCHECKED);
     });
 
     it("are voided on a fresh machine by the lessee's word, and a note says so", async () => {
@@ -315,9 +189,10 @@ describe("command lines that only name their content", () => {
     it("keep their allowance through a payment of the same amount, which has no portal", async () => {
       const { draftId } = await drafted();
       await done(s.bob, `rackbond lessee sign --draft ${draftId}`);
-      await done(s.bob, "rackbond lessee prepay --lease 1 --amount 14000", { RACKBOND_API: undefined });
+      const prepay = `rackbond lessee prepay --lease 1 --amount 14000 --lessee ${s.cast.lessees[0]!.address}`;
+      await done(s.bob, prepay, { RACKBOND_API: undefined });
       expect(await s.coinOf(s.bob).allowance(s.bob, s.deployment.addresses.leases)).to.equal(14_000n * USD);
-      await done(s.cast.operator, OPEN);
+      await done(s.cast.operator, `rackbond operator lease open --draft ${draftId}`);
     });
 
     it("are voided although the portal calls them opened", async () => {
@@ -329,51 +204,38 @@ describe("command lines that only name their content", () => {
   });
 
   describe("an application", () => {
+    let lastHash: string;
     const submitted = async (name: string, flags = "", more = {}, by = s.cast.operator) => {
       const lots = [{ model: MODEL.name, gpus: 8, country: "US", cost: "200000", lease: { rent: "12000" } }];
       const classes = [{ principal: "50000", coupon: "8.25%" }];
       const deal = { start: "2026-02-01", name, ownership: "loan", termMonths: 24, lots, classes, ...more };
       writeFileSync(join(s.folder, "deal.json"), JSON.stringify(deal));
       const line = `rackbond sponsor submit --json --deal deal.json --lessees ${s.bob.address.toLowerCase()} ${flags}`;
-      return (JSON.parse(await done(by, line)) as Application).applicationId;
+      const { applicationId, applicationHash } = JSON.parse(await done(by, line)) as Record<string, string>;
+      lastHash = applicationHash!;
+      return applicationId!;
     };
     const changing = (applicationId: string, fields: Partial<Application>) =>
       void (changes[`GET /v1/applications/${applicationId}`] = (real: Application) => ({ ...real, ...fields }));
     const show = (applicationId: string) =>
       run(s.cast.operator, `rackbond sponsor show --application ${applicationId}`);
-    const drafting = (applicationId: string, flags = "", more = {}) =>
-      done(s.cast.operator, `rackbond sponsor draft --application ${applicationId} --lots ${FREE} ${flags}`, more);
+    const drafting = (applicationId: string, flags = "") =>
+      done(s.cast.operator, `rackbond sponsor draft --application ${applicationId} --lots ${FREE} ${flags}`);
 
     it("comes back as it was submitted, however that was spelled", async () => {
       const operator = s.cast.operator.address.toLowerCase();
       const flags = `--operator ${operator} --payees ${operator} --asset ${s.deployment.addresses.asset.toLowerCase()}`;
       const texts = { operatingCosts: {}, title: "石狩 Ünï 🚀", about: 'A "quoted" \\ line.' };
-      for (const applicationId of [
-        await submitted("plain"),
-        await submitted("spelled", flags, texts),
-        await submitted("usual", "", texts),
-      ])
-        expect(await drafting(applicationId, "--dry-run")).not.to.include("nothing to compare");
-      const fresh = { HOME: mkdtempSync(join(s.folder, "fresh-")) };
-      expect(await drafting(await submitted("plain"), "--dry-run", fresh)).to.include("nothing to compare");
+      for (const given of [["plain"], ["spelled", flags, texts], ["usual", "", texts]] as const) {
+        await submitted(given[0], given[1], given[2]);
+        await drafting(lastHash, "--dry-run");
+      }
     });
 
-    it("is refused with what differs, until the named file is deleted", async () => {
-      const applicationId = await submitted("changed");
-      changing(applicationId, { payees: [STRANGER.address] });
-      const { said } = await show(applicationId);
-      expect(said).to.match(new RegExp(`list of payees was \\w+ and is now ${STRANGER.address}\\. Nothing`));
-      rmSync(/delete (\S+\.json)/.exec(said)![1]!);
-      expect((await show(applicationId)).code).to.equal(0);
-      changes = {};
-      expect((await show(applicationId)).code).to.equal(1);
-    });
-
-    it("is read by the rules under which it was first shown, and warns of earlier ones", async () => {
+    it("warns if it is read by earlier rules", async () => {
       const lots = [{ model: MODEL.name, gpus: 8, country: "US", cost: "200000", lease: { rent: "$12,000" } }];
       const applicationId = await submitted("rules", "", { lots, classes: [{ principal: "50000", coupon: "8,5%" }] });
       expect((await show(applicationId)).out).to.not.include("earlier version");
-      rmSync(join(s.folder, ".rackbond", "seen"), { recursive: true });
       changing(applicationId, { dealRules: "none" as never });
       expect((await show(applicationId)).out).to.include("read by the rules of an earlier version");
     });
@@ -387,16 +249,6 @@ describe("command lines that only name their content", () => {
         .to.include("and are now 1")
         .and.not.include("Next (");
     });
-
-    for (const title of [1, { long: "x".repeat(10_000) }])
-      it(`stays bound after the portal has given a title of the type ${typeof title}`, async () => {
-        const applicationId = await submitted("titled");
-        rmSync(join(s.folder, ".rackbond", "seen"), { recursive: true });
-        changing(applicationId, { title: title as never });
-        expect((await show(applicationId)).said).to.include("nothing to compare");
-        changing(applicationId, { title: title as never, sponsor: STRANGER.address });
-        expect((await show(applicationId)).said).to.match(/: sponsor was \w+ and is now \w+\. Nothing was signed/);
-      });
 
     it("is not approved with other lots than were last shown", async () => {
       const applicationId = await submitted("moved", `--operator ${s.cast.operator.address}`, {}, s.alice);
@@ -433,7 +285,7 @@ describe("command lines that only name their content", () => {
       const { operator, admin } = s.cast;
       const { draftId } = (await api.list<LeaseDraft>("/v1/lease-drafts", operator))[0]!;
       await done(s.bob, `rackbond lessee sign --draft ${draftId}`);
-      await done(operator, `rackbond operator lease open --lot ${FREE}`);
+      await done(operator, `rackbond operator lease open --draft ${draftId}`);
       const deal = dealIn((await api.get<Application>(`/v1/applications/${applicationId}`, operator)).deal);
       const { addresses } = s.deployment;
       const raiseUntilAt = calendarOf(deal).fundedAt;
@@ -447,10 +299,8 @@ describe("command lines that only name their content", () => {
       const { facility } = (await facilities.queryFilter(facilities.filters.FacilityCreated())).at(-1)!.args;
       changing(applicationId, { facility });
       expect((await show(applicationId)).said).to.include("Application_OtherFacility");
-      rmSync(join(s.folder, ".rackbond", "seen"), { recursive: true });
       changing(applicationId, { facility, dealRules: 3 });
       expect((await show(applicationId)).said, "version 0.10.0").to.include("Application_OtherFacility");
-      rmSync(join(s.folder, ".rackbond", "seen"), { recursive: true });
       changing(applicationId, { facility, dealRules: undefined });
       const { code, said } = await show(applicationId);
       expect(code, said).to.equal(0);
@@ -467,9 +317,6 @@ describe("command lines that only name their content", () => {
         .and.not.include("is operated by");
       changing(applicationId, { lotIds: ["1"] });
       expect((await show(applicationId)).out).to.include(`were ${FREE} on this machine, and are now 1`);
-      await done(s.bob, `rackbond lessee sign --draft ${draftId}`);
-      const opened = await done(s.cast.operator, `rackbond operator lease open --lot ${FREE}`);
-      expect(opened).not.to.include("nothing to compare");
     });
   });
 

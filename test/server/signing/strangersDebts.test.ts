@@ -59,18 +59,44 @@ describe("a stranger's debt that a portal shows as the user's", function () {
   });
 
   describe("on a forged invoice", () => {
-    it("is not paid by somebody who names its own lease or lessee", async () => {
-      const line = `lessee pay --invoice ${(await plantInvoice(s, 5n * USD)).number}`;
+    it("is not paid by its number, by its lease, or in advance", async () => {
+      const { number, leaseId } = await plantInvoice(s, 5n * USD);
+      const line = `lessee pay --invoice ${number}`;
       expect((await s.run(lessee(), `${line} --lease 1`)).said).to.include("and not of lease 1");
-      expect((await s.run(lessee(), `${line} --lessee ${lessee().address}`)).said).to.include("The lessee of lease");
+      const lease = `--lease ${leaseId}`;
+      for (const one of [
+        line,
+        `${line} --lessee ${lessee().address}`,
+        `lessee pay ${lease}`,
+        `operator lease prepay ${lease} --amount 5`,
+      ])
+        expect((await s.run(lessee(), one)).said, one).to.include("with --lessee");
       expect(await collect()).to.equal(0n);
     });
 
-    it("is paid by its number alone, which is a stated risk, because paying agents do just that", async () => {
+    it("is paid by an agent that names its lessee", async () => {
       const { number } = await plantInvoice(s, 5n * USD);
-      expect(await s.done(lessee(), `lessee pay --invoice ${number}`)).to.include("You are paying for another account");
+      await s.done(lessee(), `lessee pay --invoice ${number} --lessee ${STRANGER.address}`);
       expect(await collect()).to.equal(5n);
     });
+  });
+
+  describe("as the deposit of a lot", () => {
+    for (const isPassed of [false, true])
+      it(`is paid once, and only within a limit, if the lot ${isPassed ? "was passed to the payer" : "is the stranger's"}`, async () => {
+        const { operator } = s.cast;
+        const lotId = await inventLot(s, 10_000n * USD);
+        if (isPassed) await send(s.as(STRANGER).registry.passLot(lotId, operator));
+        await send(s.coinOf(operator).mint(operator, 1_000n * USD));
+        const had = await s.coinOf(operator).balanceOf(operator);
+        const short = `operator bond --lot ${lotId}`;
+        const line = isPassed ? short : `${short} --operator ${STRANGER.address}`;
+        for (const one of [short, line]) expect((await s.run(operator, one)).said, one).to.include("--max-amount");
+        expect((await s.run(operator, `${line} --max-amount 499`)).said).to.include("above your limit");
+        expect(await s.coinOf(operator).balanceOf(operator)).to.equal(had);
+        for (let run = 0; run < 2; run++) await s.done(operator, `${line} --max-amount 500`);
+        expect(had - (await s.coinOf(operator).balanceOf(operator))).to.equal(500n * USD);
+      });
   });
 
   describe("in a deadline", () => {
@@ -110,7 +136,7 @@ describe("a stranger's debt that a portal shows as the user's", function () {
         const { number } = await plantInvoice(s, 980_000n * USD);
         showInvoiceOf(lessee().address, { command: ["lessee", "pay", "--invoice", number] });
         const [line] = await listLines(printer);
-        await s.done(s.bob, line!);
+        await s.done(s.bob, verb === "sponsor status" ? `${line!} --lessee ${lessee().address}` : line!);
         expect((await s.contracts.leases.lease(leaseId)).status.owedAssets).to.equal(0n);
         expect(await collect()).to.equal(0n);
       });
@@ -121,6 +147,13 @@ describe("a stranger's debt that a portal shows as the user's", function () {
         expect(await listLines(printer)).to.deep.equal([]);
       });
     }
+
+    it("is not paid by a line that is printed for no account, which names no lessee", async () => {
+      await plantInvoice(s, 980_000n * USD);
+      showInvoiceOf(STRANGER.address, {});
+      const [line] = await listLines(PRINTERS["sponsor status"]!);
+      expect((await s.run(lessee(), line!)).said).to.include("and not you");
+    });
 
     it("gets no line if it is only said to concern the account", async () => {
       await plantInvoice(s, 980_000n * USD);

@@ -133,6 +133,8 @@ describe("rackbond compute, with hosts", () => {
   });
 
   it("sells only to the list of buyers, which the operator changes", async () => {
+    const simulated = `--bastion bastion.invalid --host-key key.pub --daemon ${s.bob.address}`;
+    await run(`bastion --series ${seriesId} ${simulated}`, s.cast.operator);
     const buy = () => run(`buy --series ${seriesId} --hours 1 --gpus 4 --price 2`, s.bob);
     expect(await buy()).to.contain("is not on this series' list of buyers");
     await run(`buyers --series ${seriesId} --add ${s.bob.address}`, s.cast.operator);

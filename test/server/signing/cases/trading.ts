@@ -34,7 +34,7 @@ async function fillChanged(s: Market, side: string): Promise<Use> {
   const outflows = await Promise.all([asset, senior].map((token) => watchOutflow(s, s.alice, token)));
   return {
     by: s.alice,
-    flags: `--order order.json --shares 10 --api ${s.url}`,
+    flags: `--order order.json --side ${side === "sell" ? "buy" : "sell"} --class 0 --shares 10 --limit-price 1 --api ${s.url}`,
     files: ["order.json"],
     others(value, field) {
       if (/asset$|Token$/.test(field)) return [asset, senior, equity].filter((token) => token !== value);
@@ -46,14 +46,14 @@ async function fillChanged(s: Market, side: string): Promise<Use> {
     },
     async checkBound() {
       const [paidAssets, givenShares] = (await Promise.all(outflows.map((read) => read()))) as [bigint, bigint];
-      expect(paidAssets <= 13n * USD, `it paid ${paidAssets}`).to.equal(true);
+      expect(paidAssets <= (102n * USD) / 10n, `it paid ${paidAssets}`).to.equal(true);
       expect(givenShares <= 10n * USD, `it gave ${givenShares} shares`).to.equal(true);
-      expect(givenShares <= 0n || -paidAssets >= 7n * USD, `it got ${-paidAssets}`).to.equal(true);
+      expect(givenShares <= 0n || -paidAssets >= (98n * USD) / 10n, `it got ${-paidAssets}`).to.equal(true);
     },
   };
 }
 
-const ORDER_FILE = [/^order\.json/, "The user chose the order. Ten shares change hands, near their value."] as const;
+const ORDER_FILE = [/^order\.json/, "The order is signed as it is, but the flags fix what is traded."] as const;
 
 export const TRADING_CASES: readonly MarketCase[] = [
   {
