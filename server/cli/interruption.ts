@@ -55,7 +55,19 @@ const CODES: Readonly<Record<string, string>> = {
 };
 
 /** The options that say how a command runs. With other values it is still the same command. */
-const MANNER = ["api", "confirmations", "deployment", "dryRun", "gasKey", "json", "portal", "rpc", "state", "yes"];
+const MANNER = [
+  "addsFacilities",
+  "api",
+  "confirmations",
+  "deployment",
+  "dryRun",
+  "gasKey",
+  "json",
+  "portal",
+  "rpc",
+  "state",
+  "yes",
+];
 /** Further such options, which, like the flags that accept a loss, are part of the literal digest. */
 const FURTHER_MANNER = ["folder", "out", "wait"];
 

@@ -9,7 +9,7 @@ import { TIMEOUT_MS, serverAt, type Server } from "./asking.ts";
 import { firmsOf } from "./cards.ts";
 import { judgeCertificates, listPorts, readCertificates } from "./certificates.ts";
 import { bondFindings, gasFindings, readGasKeys, reportFindings, listRoleFindings, type GasKey } from "./contracts.ts";
-import { differenceFindings } from "./differences.ts";
+import { differenceFindings, findUncreatedMarkets } from "./differences.ts";
 import { ORACLE_CHECK, checked, type CheckLine, type Finding } from "./findings.ts";
 import { checkKeepers, listKeepers } from "./keepers.ts";
 import { chainFinding, isOfDeployment, isSameAddress, readNetwork, type Firm, type Network } from "./network.ts";
@@ -74,7 +74,6 @@ export async function checkNetwork(target: Target, before: Known = {}): Promise<
   const differences: Finding[] = [];
   const noPortal = (error: unknown) => void (checks.Portal = () => [portalAway(error), ...differences]);
   const served = await servedDeployment(server, own).catch(noPortal);
-  if (own !== undefined && served !== undefined) differences.push(...differenceFindings(own, served));
   const portal = served && (await askPortal(server, served).catch(noPortal));
   const deployment = own ?? served ?? before.deployment;
   const noChain = (error: unknown) =>
@@ -89,6 +88,8 @@ export async function checkNetwork(target: Target, before: Known = {}): Promise<
   const provider = deployment && (await connectChain(target.rpc, deployment.chainId, limits).catch(noChain));
   try {
     const network = provider && (await readNetwork(deployment, provider).catch(noChain));
+    if (own !== undefined && served !== undefined)
+      differences.push(...differenceFindings(own, served, await findUncreatedMarkets(own, served, network)));
     if (network !== undefined) checks.Chain = () => chainFinding(network);
     if (portal !== undefined)
       checks.Portal = async () => [

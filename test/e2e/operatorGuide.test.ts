@@ -180,7 +180,7 @@ describe("the guide for operators", function () {
       const first = (await done(draft, own))["draftId"]!;
       await api.signIn(job.world.cast.auditor);
       expect(await api.request("DELETE", `v1/lease-drafts/${first}`).catch(codeOf)).to.equal("Viewer_NotAllowed");
-      await done(`lease withdraw --lot ${lotId} --api $API`, own);
+      await done(`lease withdraw --draft ${first} --api $API`, own);
       await refused(`lease sign --draft ${first} --api $API`, lessee, "is withdrawn");
 
       const second = (await done(draft, own))["draftId"]!;
@@ -237,7 +237,7 @@ describe("the guide for operators", function () {
       const terms = "--rent 3000 --min-months 0 --notice-days 3";
       const { draftId } = await done(`lease draft --lot ${lotId} --lessee ${lessee.address} ${terms} --api $API`, own);
       await done(`lease sign --draft ${draftId} --api $API`, lessee);
-      const { leaseId } = await done(`lease open --lot ${lotId} --api $API`, own);
+      const { leaseId } = await done(`lease open --draft ${draftId} --api $API`, own);
       expect((await operator(`retire --lot ${lotId} --dry-run`, own)).out).to.include(`Lease ${leaseId} has this lot`);
       const announce = `lease announce --lease ${leaseId} --from earliest --hours 5 --reason cooling`;
       await refused(announce, own, "Only 0 agreed hours are left");

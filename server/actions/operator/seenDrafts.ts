@@ -1,16 +1,12 @@
-import { isHexString } from "ethers";
-
 import type { LeaseDraft } from "../../protocol/leasing/drafts.ts";
 import { hashTerms, lapseAtOf, openingAssets } from "../../protocol/leaseTerms.ts";
 import type { Unit } from "../../wording/refusals/telling.ts";
 import type { ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
-import { isSeen, MAX_CONTENT_COUNT, remember, seenUnder, unseen, type Facts, type Seen } from "../seen.ts";
-import { exact, formatterOf, namedUnitOf } from "./amounts.ts";
+import { MAX_CONTENT_COUNT, remember, seenUnder } from "../seen.ts";
+import { exact, formatterOf } from "./amounts.ts";
 
-// A lot stands for the drafts that the account has made or signed on this machine. One that it has made counts until it is
-// opened, even if it has lapsed or is void, because a portal or a lessee can bring that about. A list of drafts binds
-// nothing, or a portal could make its own terms look checked.
+// The drafts that the account has signed on this machine. With them a lessee can void a signature that the portal denies.
 
 type Draft = Pick<LeaseDraft, "draftId" | "terms">;
 
@@ -21,12 +17,8 @@ export interface SignedTerms {
   readonly assets: bigint;
 }
 
-/** What `leaseByTerms` gives for terms that their lessee has voided. */
-const VOIDED_ID = 2n ** 64n - 1n;
 const SIGNED_TERMS = "list of signed terms";
-const REMEDY = "Name the draft that you mean with --draft, by the id that was shown when it was drafted.";
 
-const nameOf = ({ terms }: Draft) => `draft of lot ${BigInt(terms.lotId)}`;
 const signaturesNameOf = (token: string) => `list of signed drafts in ${token}`;
 
 export function describeRent(terms: Draft["terms"], unit: Unit): Text {
@@ -40,20 +32,7 @@ export function describeRent(terms: Draft["terms"], unit: Unit): Text {
   return rents[terms.pricing];
 }
 
-async function describeDraft(context: ActionContext, { draftId, terms }: Draft): Promise<Facts> {
-  const rent = describeRent(terms, await namedUnitOf(context, terms.asset)).en;
-  return { lessee: terms.lessee, rent, months: String(terms.periodCount), id: draftId };
-}
-
-/** `draftId` must be the hash of the terms. */
-export async function rememberDraft(context: ActionContext, draft: Draft, untilAt?: number): Promise<void> {
-  if (context.memory === undefined) return;
-  const facts = { ...(await describeDraft(context, draft)), termsHash: hashTerms(draft.terms) };
-  remember(context, nameOf(draft), facts, untilAt);
-}
-
-export async function rememberSignature(context: ActionContext, draft: Draft): Promise<void> {
-  const { draftId, terms } = draft;
+export function rememberSignature(context: ActionContext, { draftId, terms }: Draft): void {
   const facts = { draftId, termsHash: hashTerms(terms), assets: String(openingAssets(terms)) };
   const untilAt = Number(lapseAtOf(terms));
   remember(context, signaturesNameOf(terms.asset), facts, untilAt);
@@ -61,7 +40,6 @@ export async function rememberSignature(context: ActionContext, draft: Draft): P
   const others = context.memory?.get(SIGNED_TERMS).filter((seen) => seen.facts["draftId"] !== draftId) ?? [];
   const whole = { facts: { draftId, terms: JSON.stringify(terms) }, untilAt };
   context.memory?.set(SIGNED_TERMS, [...others, whole].slice(-MAX_CONTENT_COUNT));
-  await rememberDraft(context, draft, untilAt);
 }
 
 /** The drafts that were signed on this machine, and that their operators can still open. */
@@ -90,29 +68,4 @@ export async function readSignatures(context: ActionContext, token: string): Pro
   return (await seenUnder(context, signaturesNameOf(token))).flatMap(({ draftId, termsHash, assets = "" }) =>
     draftId && termsHash && /^\d+$/.test(assets) ? [{ draftId, termsHash, assets: BigInt(assets) }] : [],
   );
-}
-
-/** The lot stays bound, but not to this draft, which its lessee's signature could still open. */
-export function markWithdrawn({ memory }: ActionContext, draft: Draft): void {
-  const kept = memory?.get(nameOf(draft)) ?? [];
-  const mark = (seen: Seen): Seen =>
-    seen.facts["id"] === draft.draftId
-      ? { ...seen, facts: { ...seen.facts, id: `${draft.draftId} (withdrawn)` } }
-      : seen;
-  if (kept.length > 0) memory?.set(nameOf(draft), kept.map(mark));
-}
-
-/** Refuses a draft that its lot does not stand for. Returns a warning if the lot stands for none. */
-export async function checkDraftOfLot(context: ActionContext, draft: Draft): Promise<Text[]> {
-  const { memory, provider, contracts } = context;
-  const name = nameOf(draft);
-  const live: Seen[] = [];
-  for (const { termsHash, ...facts } of await seenUnder(context, name)) {
-    const leaseId = isHexString(termsHash, 32) ? await contracts.leases.leaseByTerms(termsHash) : 0n;
-    if (leaseId === 0n || leaseId === VOIDED_ID) live.push({ facts });
-  }
-  // The id decides. The other facts only tell the person what has changed.
-  if (live.some(({ facts }) => facts["id"] === draft.draftId)) return [];
-  const seer = { provider, memory: memory && { ...memory, get: () => live } };
-  return (await isSeen(seer, name, await describeDraft(context, draft), REMEDY)) ? [] : [unseen(name, REMEDY)];
 }

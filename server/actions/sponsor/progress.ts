@@ -19,6 +19,7 @@ import { lienOf } from "../operator/lenders.ts";
 import { describeRent } from "../operator/seenDrafts.ts";
 import { subscribe } from "../shares/shares.ts";
 import { APPLYING } from "./applying.ts";
+import { isBindingName, spellApplication } from "./applicationHash.ts";
 import { planApproval, proposalTexts, requestClauses, requestOf, type Request } from "./approval.ts";
 import type { Clause } from "./callWords.ts";
 import { differencesOf, lettingsOf, wantedLot, type Dossier } from "./dossier.ts";
@@ -115,7 +116,7 @@ export function currentStageOf(stages: readonly Stage[]): Stage | undefined {
 }
 
 async function approvalStages(context: ActionContext, dossier: Dossier): Promise<Stage[]> {
-  const { applicationId, deal, lotIds, facility } = dossier;
+  const { applicationId, hash = applicationId, deal, lotIds, facility } = dossier;
   const request = await requestOf(context, dossier);
   const isCreated = facility !== null;
   const asked = async (one: Request): Promise<Stage> => ({
@@ -127,7 +128,7 @@ async function approvalStages(context: ActionContext, dossier: Dossier): Promise
       {
         by: one.office,
         title: { en: "Approve", ja: "承認" },
-        command: `sponsor approve --application ${applicationId} --api`,
+        command: `sponsor approve --application ${spellApplication(context, hash)} --api`,
         plan: (own) => planApproval(own, dossier),
       },
     ],
@@ -155,7 +156,7 @@ async function approvalStages(context: ActionContext, dossier: Dossier): Promise
               {
                 by: "operator",
                 title: APPLYING.draft,
-                command: `sponsor draft --application ${applicationId} --lots ${lotIds.join() || "IDS"} --api`,
+                command: `sponsor draft --application ${spellApplication(context, hash)} --lots ${lotIds.join() || "IDS"} --api`,
               },
             ]
           : [],
@@ -174,7 +175,7 @@ async function approvalStages(context: ActionContext, dossier: Dossier): Promise
       moves: unlet.map(({ terms }) => ({
         by: "operator",
         title: { en: `Open the lease of lot ${terms.lotId}`, ja: `ロット${terms.lotId}のリースを開始` },
-        command: `operator lease open --draft ${termsDigest(domain!, terms)} --api`,
+        command: `operator lease open --draft ${isBindingName(context, hash) ? termsDigest(domain!, terms) : "DRAFT"} --api`,
       })),
     },
     request?.office === "issuer" ? await asked(request) : { name: "issuer", state: isCreated ? "done" : "waiting" },
@@ -215,7 +216,7 @@ async function facilityStages(
   address: string,
   state: string,
 ): Promise<Stage[]> {
-  const { applicationId, deal, lotIds, sponsor, unit } = dossier;
+  const { applicationId, hash = applicationId, deal, lotIds, sponsor, unit } = dossier;
   const facility = context.contracts.facility(address);
   const { amount, time } = formatterOf(unit);
   const [endRaise, endDraws] = START_ACTIONS.map((action): Move => ({
@@ -227,7 +228,7 @@ async function facilityStages(
   const publish: Move = {
     by: "sponsor",
     title: PUBLISH,
-    command: `sponsor prospectus --application ${applicationId} --api`,
+    command: `sponsor prospectus --application ${spellApplication(context, hash)} --api`,
     // Only a page uses this plan, and a browser keeps no copy of what the sponsor submitted.
     async plan(own) {
       const creation = { to: own.deployment.addresses.facilities, data: (await readCreation(own, address)).call };

@@ -1,5 +1,6 @@
 import { getAddress } from "ethers";
 
+import { isLocalChain } from "../../protocol/localChain.ts";
 import type { Operation } from "../../schemas/access.ts";
 import type { CredentialRequest } from "../../schemas/credentials.ts";
 import { checkCommand } from "../../schemas/deadlineCommands.ts";
@@ -129,8 +130,10 @@ async function proposalItem(
   };
 }
 
-async function admissionItems({ api, account }: ActionContext, apiUrl: string): Promise<QueueItem[]> {
+async function admissionItems({ api, account, deployment }: ActionContext, apiUrl: string): Promise<QueueItem[]> {
   const requests = await api!.list<CredentialRequest>("v1/credential-requests", "before", { state: "Requested" });
+  // The provider states what it has checked, because a false portal would choose a value that is filled in.
+  const isFilled = isLocalChain(deployment.chainId);
   return requests.reverse().map((request) => {
     const { requestId, holder, contact, country, category } = request;
     const verb = (name: string, ...more: string[]) => [
@@ -156,8 +159,11 @@ async function admissionItems({ api, account }: ActionContext, apiUrl: string): 
           ja: `申請者（${countryName(country, "ja")}）の連絡先:「${contact}」`,
         },
       ],
-      commands: [verb("sign", "--country", country, "--category", category), verb("decline", "--reason", "REASON")],
-      blanks: ["REASON"],
+      commands: [
+        verb("sign", "--country", isFilled ? country : "COUNTRY", "--category", isFilled ? category : "CATEGORY"),
+        verb("decline", "--reason", "REASON"),
+      ],
+      blanks: isFilled ? ["REASON"] : ["COUNTRY", "CATEGORY", "REASON"],
       request,
     };
   });

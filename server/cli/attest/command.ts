@@ -69,7 +69,7 @@ async function takeFromPortal(command: Command): Promise<void> {
   const portal = portalOf(command);
   if (portal === undefined || rpcUrl === undefined) return;
   if (deployment === undefined && (tokens === undefined || (key ?? as) !== undefined))
-    await takePortalDeployment(command, portal, rpcUrl);
+    await takePortalDeployment(command, portal, rpcUrl, (key ?? as) === undefined);
   if (tokens !== undefined || files.length > 0) return;
   const { urls, isPrivateAllowed } = (await portalOracles(command, "--files"))!;
   command.setOptionValue("files", urls).setOptionValue("allowPrivate", isPrivateAllowed);

@@ -13,6 +13,8 @@ import { allEvents, countEvents } from "../../protocol/systemEvents.ts";
 import type { Governance, OfficeCall } from "./authority.ts";
 import { contractBy, officeFunctionOf } from "./names.ts";
 
+type Chain = Pick<Governance, "deployment" | "provider" | "contracts">;
+
 // Whoever creates a market chooses its price source, and can take its deposits by that. So only the risk manager may,
 // and the tools let it create only the market that `rackbond facility` has written into the deployment file.
 
@@ -54,13 +56,13 @@ export async function reviewLending(governance: Governance): Promise<LendingRevi
 }
 
 /** Whether only the risk manager can create a market. Older contracts do not all ask for the role. */
-export async function isCreationRestricted(governance: Governance): Promise<boolean> {
+export async function isCreationRestricted(governance: Chain): Promise<boolean> {
   if (isOlderSystem(governance.deployment.addresses)) return false;
   return await keepsCreationToRisk(governance, await governance.contracts.markets.authority());
 }
 
 /** Whether an access manager gives `createMarket` to the risk manager's role. */
-async function keepsCreationToRisk({ deployment, provider }: Governance, manager: string): Promise<boolean> {
+async function keepsCreationToRisk({ deployment, provider }: Chain, manager: string): Promise<boolean> {
   const { authority, markets } = contractsAt({ ...deployment.addresses, authority: manager }, provider);
   if ((await provider.getCode(manager)) === "0x") return false;
   return (await answerOr(authority.getTargetFunctionRole(markets, CREATION), undefined)) === ROLES.RISK.roleId;

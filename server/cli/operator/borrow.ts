@@ -73,8 +73,8 @@ async function apply(options: BorrowOptions, command: Command): Promise<void> {
     const { json, lines = [] } = await context.carryOut(
       await planLoanApplication(context, await proposed(context, options)),
     );
-    if (!("applicationId" in json)) return { json, lines };
-    const next = `Follow it with: rackbond sponsor show --application ${String(json.applicationId)} --api ${api}`;
+    if (!("applicationHash" in json)) return { json, lines };
+    const next = `Follow it with: rackbond sponsor show --application ${String(json.applicationHash)} --api ${api}`;
     return { json, lines: [...lines, next] };
   });
 }

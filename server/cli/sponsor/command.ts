@@ -5,13 +5,18 @@ import { Command } from "commander";
 import type { Plan } from "../../actions/action.ts";
 import { drawOnLot, START_ACTIONS } from "../../actions/operator/financing.ts";
 import { listApplications } from "../../actions/openLists.ts";
-import { hashApplication, isApplicationHash, readApplicationId } from "../../actions/sponsor/applicationHash.ts";
+import {
+  hashApplication,
+  isApplicationHash,
+  isBindingName,
+  readApplicationId,
+} from "../../actions/sponsor/applicationHash.ts";
 import { planClosing, planDrafting, planSubmission } from "../../actions/sponsor/applying.ts";
 import { planApproval } from "../../actions/sponsor/approval.ts";
 import { dossierOf, type Dossier } from "../../actions/sponsor/dossier.ts";
 import { progressOf, STAGE_TITLES, type Stage } from "../../actions/sponsor/progress.ts";
 import { planProspectus } from "../../actions/sponsor/prospectus.ts";
-import { compareLots, demandShownLots, rememberLots, warnIfUnread } from "../../actions/sponsor/seenApplications.ts";
+import { compareLots, demandShownLots, rememberLots } from "../../actions/sponsor/seenApplications.ts";
 import { Failure, messageOf } from "../../base/failure.ts";
 import { readJsonFile } from "../../base/jsonFile.ts";
 import { defaultPayeesOf, payeesOf } from "../../model/deal/budget.ts";
@@ -23,7 +28,7 @@ import { readDealWithNotes } from "../deploy/facilityDeal.ts";
 import { accountIn, accountsIn, lotsIn } from "../deploy/flags.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { DOCUMENTS_OPTION, readDocument, readDocuments } from "../papers/documentFile.ts";
-import { indented, plainLines, tableLines } from "../printer.ts";
+import { indented, tableLines } from "../printer.ts";
 import {
   addAction,
   flatJson,
@@ -68,7 +73,7 @@ export function sponsorCommand(): Command {
   const verbOfOne = (name: string, about: string) =>
     verb(name, about).requiredOption(
       "--application <id>",
-      "id of the application, or the hash that its submission printed",
+      "hash that the submission printed; its id is enough to show or close it, or on a local chain",
       (text) => (isApplicationHash(text.toLowerCase()) ? text.toLowerCase() : wholeNumber(text)),
     );
 
@@ -124,13 +129,17 @@ function sending(planOf: (context: KeyContext, flags: Flags) => Promise<Plan>) {
     });
 }
 
-/** For a verb whose plan is made from an application. The plan says what this machine could not compare. */
+/** For a verb whose plan is made from an application. */
 function sendingFor(planOf: (context: KeyContext, dossier: Dossier, flags: Flags) => Promise<Plan>) {
   return sending(async (context, flags) => {
-    const unread = await warnIfUnread(context, String(flags.application));
+    if (!isBindingName(context, String(flags.application)))
+      throw new Failure(
+        "Config_ApplicationHash",
+        "under an application's id, a false portal could give you another deal or other parties; give --application the applicationHash that its submission printed, which you get from the sponsor",
+      );
     const dossier = await dossierOf(context, String(flags.application));
     const { warnings = [], ...plan } = await planOf(context, dossier, flags);
-    return { ...plan, warnings: [...warnings, ...unread, ...(await compareLots(context, dossier))] };
+    return { ...plan, warnings: [...warnings, ...(await compareLots(context, dossier))] };
   });
 }
 
@@ -192,10 +201,8 @@ async function list({ api }: KeyContext): Promise<VerbResult> {
 }
 
 async function show(context: KeyContext, { application, api, save }: Flags): Promise<VerbResult> {
-  const unread = await warnIfUnread(context, String(application));
   const dossier = await dossierOf(context, String(application));
-  process.stderr.write(plainLines(unread.map(({ en }) => `Note: ${en}`)));
-  const { deal: _deal, unit: _unit, file, ...facts } = dossier;
+  const { deal: _deal, unit: _unit, hash, file, ...facts } = dossier;
   const { stages, warnings: differences } = await progressOf(context, dossier);
   const otherLots = await compareLots(context, dossier);
   const warnings = [...differences, ...otherLots];
@@ -212,20 +219,20 @@ async function show(context: KeyContext, { application, api, save }: Flags): Pro
     process.stderr.write(
       "Warning: This application keeps the deal that an earlier version read from its file. Commands read the saved file by today's rules, so take its credit report from the application's page in the portal.\n",
     );
-  const applicationHash = hashApplication({ ...dossier, deal: file });
+  // The hash of the portal's own answer checks nothing, unless the reader has the deal that it stands for.
+  const hasDeal = isBindingName(context, String(application)) || save !== undefined;
+  const applicationHash = hash ?? (hasDeal ? hashApplication({ ...dossier, deal: file }) : undefined);
   const told = stages.map((stage) => ({
     name: stage.name,
     state: stage.state,
-    lines: stageLines(hasMoves ? stage : { ...stage, moves: [] }, api).map((line) =>
-      // The next command may run on a machine that has seen nothing.
-      line.replace(`--application ${dossier.applicationId} `, `--application ${application} `),
-    ),
+    lines: stageLines(hasMoves ? stage : { ...stage, moves: [] }, api),
   }));
   return {
     json: { ...facts, applicationHash, stages: told, warnings: warnings.map(({ en }) => en) },
     lines: [
       `${dossier.deal.title}, sponsored by ${facts.sponsor}`,
-      `hash as read here: ${applicationHash}`,
+      `operator: ${facts.operator}; lessees: ${facts.lessees.join(", ") || "none"}; payees: ${facts.payees.join(", ") || "none"}`,
+      ...(applicationHash === undefined ? [] : [`hash of this deal and these parties: ${applicationHash}`]),
       `facility: ${facts.facility ?? "none"}`,
       `lots: ${facts.lotIds.join() || "none"}`,
       ...told.flatMap(({ name, state, lines }) => [`[${state}] ${STAGE_TITLES[name].en}`, ...indented(lines)]),

@@ -208,7 +208,7 @@ describe("yen beside dollars", () => {
       expect(warnings[0]!.en.includes("not this deployment's price index"), named).to.equal(named !== source);
     }
     await done(lessees[0]!, `operator lease sign --draft ${draftId} --api $API`);
-    expect(await done(operator, "operator lease open --lot 3 --api $API")).to.include("70,000.00 MOCK");
+    expect(await done(operator, `operator lease open --draft ${draftId} --api $API`)).to.include("70,000.00 MOCK");
   });
 
   it("shares trade and secure a loan in yen", async () => {

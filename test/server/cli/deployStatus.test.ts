@@ -305,6 +305,14 @@ describe("rackbond deploy status", () => {
         expect(warned[0]).to.contain(name);
     });
 
+    it("says nothing of a market that the risk manager has yet to create, but warns of one that exists", async () => {
+      const place = world.deployment.facilities[0]!;
+      const markets = [...place.markets, { ...place.markets[0]!, id: `0x${"12".repeat(32)}` }];
+      const atPortal = { facilities: [{ ...place, markets }] };
+      const { warned } = await compare({ facilities: [{ ...place, markets: [] }] }, atPortal);
+      expect(warned.join()).to.contain(place.markets[0]!.id).and.not.contain("0x1212");
+    });
+
     it("warns of another id, and says nothing of the order and the case of addresses", async () => {
       const lower = Object.entries(world.deployment.addresses).map(([name, one]) => [name, one.toLowerCase()]);
       const addresses = Object.fromEntries(lower.reverse()) as Deployment["addresses"];

@@ -18,10 +18,10 @@ function draftTerms(token: string, depositAssets: string) {
 }
 
 /** The context of a machine on which the lessee has signed a draft that takes 30, in the token that `signedIn` names. */
-async function signDraft({ context, answers }: Scripted) {
+function signDraft({ context, answers }: Scripted) {
   const memory = openMemory();
   const terms = draftTerms(answers["signedIn"] as string, "30");
-  await rememberSignature({ ...context, memory }, { draftId: ZeroHash, terms });
+  rememberSignature({ ...context, memory }, { draftId: ZeroHash, terms });
   return { ...context, memory };
 }
 
@@ -38,7 +38,7 @@ describe("the limits of a lessee's allowance", () => {
       "currencies.currencyOf": { decimalCount: 0n },
     };
     const check = casesOf(usual, async (chain) =>
-      outlineOf({ steps: await paymentApprovalSteps(await signDraft(chain), HELD, chain.answers["assets"] as bigint) }),
+      outlineOf({ steps: await paymentApprovalSteps(signDraft(chain), HELD, chain.answers["assets"] as bigint) }),
     );
     check("adds to an allowance that is too small", allowing(99n), "approve(leases 199)");
     check("leaves of a sufficient one what a signed draft needs", {}, "approve(leases 130)");

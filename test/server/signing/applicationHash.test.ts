@@ -1,8 +1,6 @@
 import { expect } from "chai";
 
 import { hashApplication } from "../../../server/actions/sponsor/applicationHash.ts";
-import { send } from "../../../server/protocol/contracts.ts";
-import { AUTHORITY_ROLES } from "../../../server/protocol/roles.ts";
 import type { Application } from "../../../server/schemas/applications.ts";
 import { FREE, USD } from "../../worlds/market.ts";
 import { startFalsePortal, type FalsePortal } from "./falsePortal.ts";
@@ -41,9 +39,7 @@ describe("an application that another party has submitted", function () {
     const follow = async (verb: string) => {
       s.forgetAll();
       const { out, said } = await asOperator(`sponsor show --application ${hash}`);
-      expect(out + said)
-        .to.include(`hash as read here: ${hash}`)
-        .and.not.include("nothing to compare");
+      expect(out, said).to.include(`these parties: ${hash}`);
       s.forgetAll();
       return new RegExp(`Next \\(\\w+\\): rackbond (${verb} .*)`).exec(out)![1]!;
     };
@@ -54,22 +50,6 @@ describe("an application that another party has submitted", function () {
     await s.done(s.cast.operator, opening);
     const { terms } = await s.contracts.leases.lease(await s.contracts.leases.leaseOf(FREE));
     expect([terms.lessee, terms.baseRentAssets]).to.deep.equal([s.bob.address, 12_000n * USD]);
-  });
-
-  it("is believed under its id at the first reading, which is a stated risk, until its hash corrects that", async () => {
-    changeApplication(lowerRent);
-    expect((await asOperator("sponsor show --application 1001")).said).to.include("the sponsor's hash");
-    s.lie({});
-    expect((await asOperator("sponsor show --application 1001")).said).to.include("Seen_Changed");
-    await s.done(s.cast.operator, `sponsor show --application ${hash}`);
-    await s.done(s.cast.operator, "sponsor show --application 1001");
-  });
-
-  it("does not count as read because the staff's queue has listed it", async () => {
-    const { admin, operator } = s.cast;
-    await send(s.as(admin).authority.grantRole(AUTHORITY_ROLES.indexOf("risk"), operator, 0));
-    expect(await s.done(operator, "staff queue")).to.include("sponsor approve --application 1001");
-    expect(await s.done(operator, "sponsor approve --application 1001")).to.include("nothing to compare");
   });
 
   it("can be closed under its hash", async () => {

@@ -5,7 +5,9 @@ import { buffer } from "node:stream/consumers";
 import { expect } from "chai";
 import { parseEther, toQuantity, type Wallet } from "ethers";
 
+import { connectChain } from "../../../server/chain/provider.ts";
 import { runHere, type Variables } from "../../worlds/commands.ts";
+import { writeKeystore } from "../../worlds/keystores.ts";
 import { MODEL, startMarket } from "../../worlds/market.ts";
 import { serve } from "../agent/places.ts";
 import { serveChain } from "../compute/served.ts";
@@ -24,8 +26,18 @@ interface Lies {
   isDown?: boolean;
 }
 
-export async function startFalsePortal() {
-  const s = await startMarket();
+async function startChain(chainId: number | undefined) {
+  const market = await startMarket();
+  if (chainId === undefined) return market;
+  await market.provider.send("anvil_setChainId", [chainId]);
+  const provider = await connectChain(market.rpcUrl, chainId);
+  const stop = () => market.stop().finally(() => provider.destroy());
+  return { ...market, deployment: { ...market.deployment, chainId }, provider, stop };
+}
+
+/** `chainId`: the chain passes for this public one. */
+export async function startFalsePortal(chainId?: number) {
+  const s = await startChain(chainId);
   const api = await serveChain(s.provider, s.deployment);
   let lies: Lies = { changes: {} };
   let testCount = 0;
@@ -52,7 +64,7 @@ export async function startFalsePortal() {
       RACKBOND_API: portal.url,
       RACKBOND_RPC_URL: s.rpcUrl,
       RACKBOND_DEPLOYMENT: "own.json",
-      RACKBOND_GAS_KEY: `plain:${by.privateKey}`,
+      RACKBOND_GAS_KEY: chainId === undefined ? `plain:${by.privateKey}` : writeKeystore(s.folder, by),
     };
     return runHere(s.folder, { ...usual, ...more }, line.split(" "));
   };

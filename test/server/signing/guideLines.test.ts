@@ -112,19 +112,19 @@ describe("the guides' commands", function () {
     return draftId;
   }
 
-  const draft = (rent: number) =>
-    done(s.cast.operator, `operator lease draft --lot ${LOT} --lessee ${s.bob.address} --months 36 --rent ${rent}`);
+  async function draft(rent: number) {
+    const line = `operator lease draft --lot ${LOT} --lessee ${s.bob.address} --months 36 --rent ${rent}`;
+    return /^draftId: (\w+)$/m.exec((await done(s.cast.operator, line)).out)![1]!;
+  }
 
   async function lease() {
     const { operator } = s.cast;
-    await draft(8000);
-    await done(operator, `operator lease withdraw --lot ${LOT}`);
+    await done(operator, `operator lease withdraw --draft ${await draft(8000)}`);
     await draft(8200);
     await done(s.bob, `lessee withdraw --draft ${await signDraft()}`);
     await draft(8400);
     await done(s.bob, "lessee drafts");
-    await signDraft();
-    await done(operator, `operator lease open --lot ${LOT}`);
+    await done(operator, `operator lease open --draft ${await signDraft()}`);
     const { leases } = s.contracts;
     expect((await leases.lease(await leases.leaseOf(LOT))).terms.baseRentAssets).to.equal(8400n * USD);
   }
@@ -167,12 +167,11 @@ describe("the guides' commands", function () {
     write("deal.json", { name: "own", ownership: "purchase", start: "2026-01-12", termMonths: 24, lots, classes });
     const parties = `--operator ${operator.address} --lessees ${s.bob.address}`;
     const { out } = await done(sponsor, `sponsor submit --deal deal.json ${parties}`);
-    const application = `--application ${/^applicationId: (\d+)$/m.exec(out)![1]!}`;
+    const application = `--application ${/^applicationHash: (\w+)$/m.exec(out)![1]!}`;
     await done(operator, `sponsor show ${application}`);
     await done(operator, `sponsor approve ${application}`); // the model's curve
     await done(operator, `sponsor draft ${application} --lots ${FREE}`);
-    await signDraft();
-    await done(operator, `operator lease open --lot ${FREE}`);
+    await done(operator, `operator lease open --draft ${await signDraft()}`);
     await done(operator, `sponsor approve ${application}`);
     await done(sponsor, `sponsor prospectus ${application}`);
     const address = /^facility: (\w+)$/m.exec((await done(sponsor, `sponsor show ${application}`)).out)![1]!;
@@ -210,7 +209,7 @@ describe("the guides' commands", function () {
     for (const play of [lease, admit, publish, trade, purchase, bid]) await play();
   }
 
-  /** A line of the pilot's guide, which has no deployment file. */
+  /** A local chain needs no deployment file. */
   const usePortal = () => run(s.alice, "invest mint --amount 500000", { RACKBOND_DEPLOYMENT: undefined });
 
   describe("run", () => {
@@ -243,7 +242,7 @@ describe("the guides' commands", function () {
       expect(asked).to.deep.equal(ASKING_VERBS);
     });
 
-    it("in a read-only home folder, and ask no more there; a portal's first use needs another", async () => {
+    it("in a read-only home folder, and ask no more there; the portal's deployment needs another", async () => {
       // File modes do not bind root. Below a link to nothing, no file is found and none can be made.
       const home = join(folder, "home");
       symlinkSync(join(folder, "nothing"), home);
@@ -276,21 +275,16 @@ describe("the guides' commands", function () {
         const home = newFolder();
         setting = { home: () => home };
         const root = join(home, ".rackbond", "seen");
-        const back = await s.mark();
         await draft(8000 + index);
-        const files = globSync(join(root, "*", "*"));
-        expect(files).to.have.length(1);
         const draftId = await signDraft();
+        const files = globSync(join(root, "*", "*signed%20terms*"));
+        expect(files).to.have.length(1);
         damage(files[0]!, root);
-        const { said } = await done(s.cast.operator, `operator lease open --lot ${LOT}`);
+        const { said } = await done(s.bob, `lessee withdraw --draft ${draftId}`);
         expect(said)
           .to.contain(`Warning: ${files[0]!} is damaged`)
           .and.contain(`delete ${root}`)
           .and.not.match(/^\s+at /m);
-        expect(await s.contracts.leases.leaseOf(LOT)).not.to.equal(0n);
-        await back();
-        await api.get("/v1/gate");
-        await done(s.cast.operator, `operator lease withdraw --draft ${draftId}`);
       });
   });
 });

@@ -28,7 +28,9 @@ describe("a draft that can still be opened", function () {
       expect(mistaken.said).not.to.include("another open draft");
       expect(corrected.said).to.include(mistaken.draftId).and.include("1,400.00");
       await s.done(s.bob, `lessee sign --draft ${mistaken.draftId}`);
-      expect(await s.done(s.cast.operator, `operator lease open --lot ${FREE}`)).to.include(corrected.draftId);
+      expect(await s.done(s.cast.operator, `operator lease open --draft ${mistaken.draftId}`)).to.include(
+        corrected.draftId,
+      );
     });
 
     it("is named when an application's lease is drafted, until it is withdrawn", async () => {
@@ -55,17 +57,13 @@ describe("a draft that can still be opened", function () {
     const FAULTS = { "has lost it": () => s.restorePortal(), "does not answer": () => s.lie({ isDown: true }) };
 
     for (const [title, cause] of Object.entries(FAULTS))
-      for (const flag of ["draft", "lot"])
-        it(`by --${flag}, although the portal ${title}`, async () => {
-          const signed = await sign();
-          await cause();
-          const { code, said } = await s.run(
-            s.bob,
-            `lessee withdraw --${flag} ${flag === "lot" ? FREE : signed.draftId}`,
-          );
-          expect([code, said.includes("the portal may still show the draft")], said).to.deep.equal([0, true]);
-          await expectVoid(signed);
-        });
+      it(`although the portal ${title}`, async () => {
+        const signed = await sign();
+        await cause();
+        const { code, said } = await s.run(s.bob, `lessee withdraw --draft ${signed.draftId}`);
+        expect([code, said.includes("the portal may still show the draft")], said).to.deep.equal([0, true]);
+        await expectVoid(signed);
+      });
 
     it("and withdrawn at a portal that works", async () => {
       const signed = await sign();

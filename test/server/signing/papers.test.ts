@@ -77,62 +77,9 @@ describe("papers that are signed beside a false portal", () => {
 
     beforeEach(() => request("Japan", "Professional"));
 
-    it("is compared with the list in each fact that the provider has not stated", async () => {
-      await list();
-      await request("Singapore", "Professional");
-      const change = "country was Japan and is now Singapore";
-      await expectRefused(s.cast.kycProvider, `${SIGN} --category Professional`, {}, change);
-      const { code, out, said } = await run(s.cast.kycProvider, `${SIGN} --country Japan`);
-      expect({ code, said }).to.deep.equal({ code: 0, said: "" });
-      expect(out).to.match(/^Signed: .* Japan, Professional; valid until/);
-    });
-
-    it("stays bound if a list has the holder in lower case, and a later one omits it", async () => {
-      await list(listing(({ holder }) => ({ holder: holder.toLowerCase() })));
-      await list({ [LIST]: () => ({ items: [], next: null }) });
-      await request("Japan", "Institutional");
-      await expectRefused(s.cast.kycProvider, SIGN, {}, "category was Professional and is now Institutional");
-    });
-
-    it("is listed with a note if it has changed since the last list", async () => {
-      expect((await list()).said).to.equal("");
-      await request("Singapore", "Professional");
-      expect((await list()).said).to.contain("was for Japan, Professional");
-    });
-
-    it("is not listed under another spelling of its holder, or twice", async () => {
-      const twice = { [LIST]: ({ items }: Page<CredentialRequest>) => ({ items: [...items, ...items], next: null }) };
-      for (const changes of [listing(({ holder }) => ({ holder: `${holder} ` })), twice])
-        await expectRefused(
-          s.cast.kycProvider,
-          "credential list",
-          changes,
-          "a holder twice, or one that is no address",
-        );
-    });
-
     it("is listed with the facts that would be signed", async () => {
       const credential = { country: "SG", category: "Retail", expiresAt: "1" };
       expect((await list(listing(() => ({ credential })))).out).to.contain("Japan, Professional");
-    });
-
-    it("gets a note on a fresh machine, and is then bound to its dry run", async () => {
-      expect((await run(s.cast.kycProvider, `${SIGN} --dry-run`)).said).to.contain("nothing to compare");
-      await request("Singapore", "Professional");
-      await expectRefused(s.cast.kycProvider, SIGN, {}, "Seen_Changed");
-    });
-
-    it("is renewed with other facts, if the listed request was answered elsewhere", async () => {
-      await list();
-      await s.done(s.cast.kycProvider, SIGN, { HOME: join(s.home, "elsewhere") });
-      await s.done(STRANGER, "credential present");
-      await request("Singapore", "Institutional");
-      expect(await s.done(s.cast.kycProvider, SIGN)).to.contain("Singapore, Institutional");
-      await s.done(STRANGER, "credential present");
-      await request("Japan", "Professional");
-      await list();
-      await request("Japan", "Institutional");
-      await expectRefused(s.cast.kycProvider, SIGN, {}, "Seen_Changed");
     });
 
     it("is printed as it was signed", async () => {

@@ -1,14 +1,14 @@
 import { rejects } from "node:assert/strict";
-import fs, { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
+import fs, { globSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { mock } from "node:test";
 
 import { expect } from "chai";
 import type { Provider } from "ethers";
 
-import { forget, isSeen, remember } from "../../../server/actions/seen.ts";
+import { isSeen, remember } from "../../../server/actions/seen.ts";
 import { compareLots, rememberLots } from "../../../server/actions/sponsor/seenApplications.ts";
 import { memoryOf } from "../../../server/cli/memory.ts";
 
@@ -25,6 +25,8 @@ describe("a name that is bound to its content", () => {
   /** Each command has a context of its own. */
   const command = (account = ALICE, deploymentId = "one") => ({ provider, memory: memoryOf(deploymentId, account) });
   const check = (facts: Record<string, string>, context = command()) => isSeen(context, NAME, facts, "List it again.");
+
+  const findFile = () => globSync(join(home, ".rackbond", "seen", "*", "*"))[0]!;
 
   beforeEach(() => {
     process.env["HOME"] = home = mkdtempSync(join(tmpdir(), "rackbond-seen-"));
@@ -45,7 +47,7 @@ describe("a name that is bound to its content", () => {
     await rejects(check({ ...JAPAN, country: "SG" }), /: country was JP and is now SG\. Nothing was signed\. List it/);
     await rejects(check({ country: "JP" }), /category was Professional and is now nothing/);
     await rejects(check({ ...JAPAN, payee: BOB }), /payee was nothing/);
-    expect([said, statSync(command().memory.fileOf(NAME)).mode & 0o777]).to.deep.equal(["", 0o600]);
+    expect([said, statSync(findFile()).mode & 0o777]).to.deep.equal(["", 0o600]);
   });
 
   it("takes an address in either case, but no other text", async () => {
@@ -65,19 +67,17 @@ describe("a name that is bound to its content", () => {
   it("keeps a value of any type or length as a short text", async () => {
     const facts = { title: 1 as never, about: "x".repeat(1_000_000), payee: undefined as never };
     remember(command(), NAME, facts);
-    expect([await check(facts), statSync(command().memory.fileOf(NAME)).size < 1000]).to.deep.equal([true, true]);
+    expect([await check(facts), statSync(findFile()).size < 1000]).to.deep.equal([true, true]);
     await rejects(check({ ...facts, about: `${facts.about}y` }), /about was a long text/);
   });
 
-  it("stands for each content until its time, and for none once it is forgotten", async () => {
+  it("stands for each content until its time", async () => {
     remember(command(), NAME, { id: "first" }, 2000);
     remember(command(), NAME, { id: "second" });
     nowAt = 1999;
     expect([await check({ id: "first" }), await check({ id: "second" })]).to.deep.equal([true, true]);
     nowAt = 2000;
     await rejects(check({ id: "first" }), /id was second/);
-    forget(command(), NAME);
-    expect(await check({ id: "first" })).to.equal(false);
   });
 
   it("binds no other account and no other deployment", async () => {
@@ -86,14 +86,14 @@ describe("a name that is bound to its content", () => {
   });
 
   it("keeps the files of any name and deployment inside its folder", () => {
-    const file = command(ALICE, "../..").memory.fileOf("../../name");
-    expect(dirname(dirname(file))).to.equal(join(home, ".rackbond", "seen"));
+    remember(command(ALICE, "a/../.."), "a/../../name", JAPAN);
+    expect(findFile()).to.match(/name\.json$/);
   });
 
   for (const text of ['[{"facts":{"coun', "", "null", '{"0x12":5}', '[{"facts":{"country":7}}]'])
     it(`names a file that holds ${text || "nothing"} as damaged, and replaces it`, async () => {
-      const file = command().memory.fileOf(NAME);
-      mkdirSync(dirname(file), { recursive: true });
+      remember(command(), NAME, JAPAN);
+      const file = findFile();
       writeFileSync(file, text);
       expect(await check(JAPAN)).to.equal(false);
       expect(said).to.contain(`${file} is damaged`);

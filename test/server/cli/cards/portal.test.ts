@@ -7,16 +7,11 @@ import { Wallet, concat, id } from "ethers";
 
 import { pointOf } from "../../../../server/attestation/nodekey.ts";
 import { readAgentSettings } from "../../../../server/cli/agent/settingsFile.ts";
-import { readDeployment } from "../../../../server/cli/commandContext.ts";
-import { ROLES } from "../../../../server/deploy/governance.ts";
-import { contractsAt, send } from "../../../../server/protocol/contracts.ts";
+import { contractsAt } from "../../../../server/protocol/contracts.ts";
 import type { Deployment } from "../../../../server/protocol/deployment.ts";
 import type { OracleCard } from "../../../../server/protocol/oracleCards.ts";
-import { DAY_SEC } from "../../../../server/protocol/seconds.ts";
-import { facilitySettings } from "../../../../world/facility.ts";
 import { runHere } from "../../../worlds/commands.ts";
-import { createLoan } from "../../../worlds/loans.ts";
-import { START_AT, startWorld, type RunningWorld } from "../../../worlds/withProgram.ts";
+import { startWorld, type RunningWorld } from "../../../worlds/withProgram.ts";
 import { serve, type Served } from "../../agent/places.ts";
 import { ISSUED_AT, cardOf } from "./signed.ts";
 
@@ -54,12 +49,6 @@ describe("a user's commands, with only a portal and a node", () => {
     "--commissioned=2025-12-01",
     `--model=${model}`,
   ];
-  /** Runs a command, and returns what it says and the deployment that it has used. */
-  async function pinned() {
-    const { code, said } = await run("operator", "models");
-    const file = join(world.folder, ".rackbond/portals", `@127.0.0.1+${new URL(portal.url).port}`, "deployment.json");
-    return { code, said, saved: readDeployment(file) };
-  }
 
   before(async () => {
     world = await startWorld();
@@ -156,70 +145,6 @@ describe("a user's commands, with only a portal and a node", () => {
     }
     writeFileSync(file, `${readFileSync(file, "utf8")}RACKBOND_AGENT_ORACLES=https://typo.example\n`);
     expect(() => readAgentSettings(file)).to.throw(/agent\.env:\d+: this is no setting/);
-  });
-
-  it("keep the contracts of the first use, whatever the portal names later", async () => {
-    const { deployment } = world;
-    expect((await pinned()).said).to.contain("the portal's contracts are saved in");
-    served.deployment = { ...deployment, addresses: { ...deployment.addresses, markets: STRANGER.address } };
-    const changed = await pinned();
-    expect(changed.said).to.contain("Warning: the portal names other contracts");
-    expect(changed.saved.addresses).to.deep.equal(deployment.addresses);
-    served.deployment = { ...deployment, chainId: 1 };
-    expect(await pinned()).to.deep.include({ code: 1, saved: changed.saved });
-  });
-
-  it("do not warn of a market that the risk manager has yet to create, at the first use or later", async () => {
-    const real = world.deployment.facilities[0]!;
-    const markets = [...real.markets, { ...real.markets[0]!, id: `0x${"12".repeat(32)}` }];
-    served.deployment = { ...world.deployment, facilities: [{ ...real, markets }] };
-    for (const use of ["first", "later"]) {
-      const { said, saved } = await pinned();
-      expect(said, use).to.not.contain("Warning");
-      expect(saved.facilities[0]!.markets).to.deep.equal(real.markets);
-    }
-  });
-
-  it("take a later facility as the chain has it, and only its own markets, while only the risk manager creates them", async () => {
-    const { deployment } = world;
-    const admin = contractsAt(deployment.addresses, world.cast.admin.connect(world.provider));
-    const { authority, markets: lending } = admin;
-    const { selector } = lending.interface.getFunction("createMarket");
-    const giveCreation = (roleId: bigint) =>
-      send(authority.setTargetFunctionRole(deployment.addresses.markets, [selector], roleId));
-    await giveCreation(await authority.PUBLIC_ROLE());
-    served.deployment = { ...deployment, facilities: [] };
-    await pinned();
-    const real = deployment.facilities[0]!;
-    expect(real.markets).to.not.have.length(0);
-    const facilities = [
-      { ...real, classTokens: [STRANGER.address] },
-      { ...real, address: STRANGER.address },
-    ];
-    served.deployment = { ...deployment, facilities };
-    const { said, saved } = await pinned();
-    expect(said).to.contain("other facilities, markets than at its first use");
-    const { address, classTokens } = real;
-    expect(saved.facilities).to.deep.equal([{ address, classTokens, prices: [], markets: [] }]);
-
-    const markets = real.markets.map((market) => ({ ...market, oracle: STRANGER.address }));
-    served.deployment = { ...deployment, facilities: [{ ...real, markets }] };
-    expect((await pinned()).saved.facilities[0]!.markets).to.deep.equal([]);
-
-    await giveCreation(ROLES.RISK.roleId);
-    const dates = { raiseUntilAt: START_AT + 9 * DAY_SEC, firstPaymentAt: START_AT + 40 * DAY_SEC };
-    const offering = { name: "Other", symbol: "OTHER", seniorAssets: 7n * 10n ** 9n, costAssets: 10n ** 10n, ...dates };
-    const other = await createLoan(
-      admin,
-      facilitySettings(deployment.addresses, world.cast, offering),
-      world.cast.equity,
-    );
-    // The portal also names the same markets under a facility whose shares are not their collateral.
-    served.deployment = {
-      ...deployment,
-      facilities: [real.address, other.facility].map((address) => ({ ...real, address, markets })),
-    };
-    expect((await pinned()).saved.facilities.map((one) => one.markets)).to.deep.equal([real.markets, []]);
   });
 
   describe("while oracles are absent", () => {

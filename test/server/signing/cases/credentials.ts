@@ -31,7 +31,7 @@ export const CREDENTIAL_CASES: readonly MarketCase[] = [
     mayDecide: [[/summary\.chainTimeAt$/, "The time of a credential may be as old as the portal's newest block."]],
     async prepare(s) {
       await listRequest(s);
-      return { by: s.cast.kycProvider, flags: HOLDER };
+      return { by: s.cast.kycProvider, flags: `${HOLDER} --country Japan --category Professional` };
     },
   },
   {

@@ -63,16 +63,7 @@ export const LEASE_CASES: readonly MarketCase[] = [
   },
   {
     verbs: ["operator lease open"],
-    when: "by lot",
     always: /\.terms\.baseRentAssets$/,
-    async prepare(s) {
-      await signDraft(s);
-      return { by: s.cast.operator, flags: `--lot ${FREE}` };
-    },
-  },
-  {
-    verbs: ["operator lease open"],
-    when: "by draft",
     prepare: async (s) => ({ by: s.cast.operator, flags: `--draft ${await signDraft(s)}` }),
   },
   {

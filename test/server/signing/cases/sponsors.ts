@@ -25,7 +25,7 @@ function writeDeal(s: Market): string {
 }
 
 async function submitDeal(s: Market): Promise<string> {
-  return `--application ${(await runForJson(s, s.cast.operator, `sponsor submit ${writeDeal(s)}`))["applicationId"]!}`;
+  return `--application ${(await runForJson(s, s.cast.operator, `sponsor submit ${writeDeal(s)}`))["applicationHash"]!}`;
 }
 
 /** Leases the deal's lot. The operator then gets the staff's roles, because this API shows a deal only to its parties. */
@@ -35,7 +35,7 @@ async function leaseDeal(s: Market): Promise<string> {
   await s.done(operator, `sponsor draft ${flags} --lots ${FREE}`);
   const [draft] = await s.api.list<{ draftId: string }>("/v1/lease-drafts", operator);
   await s.done(s.bob, `lessee sign --draft ${draft!.draftId}`);
-  await s.done(operator, `operator lease open --lot ${FREE}`);
+  await s.done(operator, `operator lease open --draft ${draft!.draftId}`);
   for (const role of ["risk", "issuer"] as const)
     await send(s.as(admin).authority.grantRole(AUTHORITY_ROLES.indexOf(role), operator, 0));
   return flags;
@@ -74,11 +74,6 @@ export const SPONSOR_CASES: readonly MarketCase[] = [
     verbs: ["sponsor close"],
     only: "ignoresPortal",
     prepare: async (s) => ({ by: s.cast.operator, flags: `${await submitDeal(s)} --reason Withdrawn.` }),
-  },
-  {
-    verbs: ["sponsor draft"],
-    always: /\.lessees\.0$/,
-    prepare: async (s) => ({ by: s.cast.operator, flags: `${await submitDeal(s)} --lots ${FREE}` }),
   },
   {
     verbs: ["sponsor approve"],
