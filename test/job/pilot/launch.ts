@@ -82,7 +82,9 @@ export async function startServers(pilot: Pilot): Promise<void> {
   await Promise.all([pilot.platform.start("api"), pilot.platform.start("keeper")]);
 }
 
-export async function registerAndAttest({ host, operator, auditor }: Pilot): Promise<void> {
+export async function registerAndAttest(pilot: Pilot): Promise<void> {
+  const { host, operator, auditor } = pilot;
+  for (const party of [operator, auditor]) await pilot.giveFile(party);
   await host.follow("enrol");
   for (const party of [operator, auditor]) host.send("fleet.csv", party);
   await operator.follow("register");

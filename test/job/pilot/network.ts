@@ -152,6 +152,11 @@ export async function openPilot(folder: string, PATH: string, closing: Closing) 
     equip(firm: Party): void {
       for (const file of NETWORK_FILES) deployer.send(`network/${file}`, firm, `oracle/${file}`);
     },
+    /** Gives a user the deployment file as it is now. Later facilities are not in it. */
+    async giveFile(user: Party): Promise<void> {
+      deployer.send("network/deployment.json", user, "deployment.json");
+      await user.follow("file");
+    },
     /** Runs the guide's `deploy status` as somebody without a key or a setting. */
     async status(): Promise<{ hasFailed: boolean; text: string }> {
       const { code, out } = await stranger.attempt("status");

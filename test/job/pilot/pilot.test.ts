@@ -44,7 +44,8 @@ describe("a pilot of separate firms, as its guide says", function () {
   it("refuses each bad card before the first transaction", () => launch.refuseBadCards(pilot));
   it("deploys from the cards", () => launch.deploy(pilot));
   it("starts the servers from their folders", () => launch.startServers(pilot));
-  it("registers and attests a lot with only the portal's address", () => launch.registerAndAttest(pilot));
+  it("registers and attests a lot with the deployment file and the portal's address", () =>
+    launch.registerAndAttest(pilot));
   it("needs 20 steps for the first report, and four for a firm", () => launch.countSteps(pilot));
   it("raises no alarm from the crontab's search for faults before the first report", () => launch.proveNothing(pilot));
   it("opens a lease", () => deal.openLease(pilot));

@@ -46,6 +46,7 @@ async function visit(pilot: Pilot, party: Party, path: string, act: (page: Page)
 export async function registerInPortal(pilot: Pilot): Promise<void> {
   const { secondOperator, secondHost, auditor, ground } = pilot;
   await pilot.makeKey(secondOperator, ETHER.other);
+  await pilot.giveFile(secondOperator);
   await secondHost.follow("enrol");
   let shown = "";
   await visit(pilot, secondOperator, "/operator/register", async (page) => {
