@@ -14,6 +14,7 @@ import {
 import { planClosing, planDrafting, planSubmission } from "../../actions/sponsor/applying.ts";
 import { planApproval } from "../../actions/sponsor/approval.ts";
 import { dossierOf, type Dossier } from "../../actions/sponsor/dossier.ts";
+import { LAUNCH_LOSSES } from "../../actions/sponsor/launchStops.ts";
 import { progressOf, STAGE_TITLES, type Stage } from "../../actions/sponsor/progress.ts";
 import { planProspectus } from "../../actions/sponsor/prospectus.ts";
 import { compareLots, demandShownLots, rememberLots } from "../../actions/sponsor/seenApplications.ts";
@@ -24,6 +25,7 @@ import { isReadOtherwise, rulesOf } from "../../model/deal/application.ts";
 import { withDocuments } from "../../model/deal/documents.ts";
 import { apiOption } from "../apiOption.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
+import { withAccepting } from "../accepting.ts";
 import { readDealWithNotes } from "../deploy/facilityDeal.ts";
 import { accountIn, accountsIn, lotsIn } from "../deploy/flags.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
@@ -97,7 +99,10 @@ export function sponsorCommand(): Command {
   verbOfOne("draft", "name the deal's lots, and draft their leases from its file; needs the operator's key")
     .requiredOption("--lots <ids>", "one id for each lot of the deal, comma-separated", lotsIn)
     .action(sendingFor((context, dossier, { lots }) => planDrafting(context, dossier, lots.map(String))));
-  verbOfOne("approve", "propose what an application asks of this key's role, or make the call after the delay").action(
+  withAccepting(
+    verbOfOne("approve", "propose what an application asks of this key's role, or make the call after the delay"),
+    ...LAUNCH_LOSSES,
+  ).action(
     sendingFor(async (context, dossier) => {
       await demandShownLots(context, dossier);
       return await planApproval(context, dossier);
