@@ -34,6 +34,7 @@ import { HttpProblem, onClientError, problems, sendProblem, tooMany } from "./pr
 import { lateSerializers } from "./serializers.ts";
 import { openStreams } from "./stream.ts";
 import { sessions } from "./session.ts";
+import { demandToken } from "./tokenGate.ts";
 import { limitUnread } from "./unreadAnswers.ts";
 import { limitWork } from "./workPlaces.ts";
 import { accessRoutes } from "./routes/access.ts";
@@ -119,6 +120,8 @@ export interface AppOptions {
   /** Set by `rackbond monitor`. The portal then shows only the fleet, and names the lenders. */
   readonly monitor?: MonitorFacts | undefined;
   readonly loans?: LoanSources | undefined;
+  /** With it, only the probes answer a request without this token. */
+  readonly token?: string | undefined;
   /** Where log lines go; standard error by default, since standard output carries results. */
   readonly logTo?: { write(line: string): void };
 }
@@ -232,6 +235,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
     if (request.method === "POST" && request.headers["content-type"] === PACKED_TYPE) done();
     else secure(request.raw, reply.raw, () => done());
   });
+  if (options.token !== undefined) demandToken(app, options.token);
   await app.register(cors, {
     origin: config.corsOrigins === "*" ? "*" : (config.corsOrigins?.split(",") ?? false),
     methods: ["GET", "HEAD"], // private answers and changes are for this site only

@@ -153,6 +153,10 @@ export function tooMany(max: number, span: string, seconds: number): HttpProblem
 }
 
 const READING_SCHEME = 'Rackbond-Reading realm="readings"';
+const TOKEN_SCHEMES: Record<string, string> = {
+  Peer_NoToken: 'Rackbond-Token realm="peers"',
+  Monitor_NoToken: 'Bearer realm="monitor"',
+};
 
 /** Whether a refusal may be wrong, because the server has not read the block that the request names by its number. */
 function mayBeFalse({ status }: Problem, { minBlock }: FastifyRequest): boolean {
@@ -181,7 +185,7 @@ export function sendProblem(error: unknown, request: FastifyRequest, reply: Fast
   if (error instanceof RetryLater) void reply.header("retry-after", String(error.retrySec));
   if (problem.status === 401) {
     const scheme = /^(Session|Viewer)_/.test(problem.code) ? 'Rackbond-Session realm="viewer"' : READING_SCHEME;
-    void reply.header("www-authenticate", problem.code === "Peer_NoToken" ? 'Rackbond-Token realm="peers"' : scheme);
+    void reply.header("www-authenticate", TOKEN_SCHEMES[problem.code] ?? scheme);
   }
   void reply.code(problem.status).type(PROBLEM_TYPE).serializer(JSON.stringify).send(problem);
 }

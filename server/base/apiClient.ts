@@ -65,9 +65,15 @@ export const SINGLE_TRY: Limits = { ...LIMITS, isSingleTry: true };
 const PAGE_COUNT = "200";
 const MAX_PAGE_COUNT = 500;
 
+/** The link to a monitor's portal. Browsers and `apiAt` both take it. */
+export function linkWithToken(address: string, token: string): string {
+  return `${address}/?${new URLSearchParams({ token }).toString()}`;
+}
+
 /** `what` names the flag or setting that has the address. `cookie` continues an earlier session. */
 export function apiAt(address: string, limits = LIMITS, what = "--api", cookie?: string): ApiClient {
-  const base = outboundUrl(address.endsWith("/") ? address : `${address}/`, what);
+  const base = outboundUrl(address.replace(/\/?(\?|$)/, "/$1"), what);
+  const token = base.searchParams.get("token");
   const send = limits.isSingleTry === true ? sendOutbound : askPatiently;
 
   const jsonIn = ({ body, status }: OutboundAnswer): object => {
@@ -93,6 +99,7 @@ export function apiAt(address: string, limits = LIMITS, what = "--api", cookie?:
     const headers: Record<string, string> = {};
     if (block !== undefined || isFirst) headers[MIN_BLOCK_HEADER] = String(block?.number ?? "latest");
     isFirst = false;
+    if (token !== null) headers["authorization"] = `Bearer ${token}`;
     if (cookie !== undefined) headers["cookie"] = cookie;
     if (body !== undefined) headers["content-type"] = "application/json";
     const url = new URL(path.replace(/^\/+/, ""), base);

@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { STATUS_CODES, createServer, type IncomingMessage, type ServerResponse } from "node:http";
 
 import { messageOf } from "../base/failure.ts";
+import { isToken } from "../base/tokens.ts";
 import { bodyOf, errorText } from "./rpc.ts";
 
 // The public port of a local chain. Whoever can send a request there can change anything, and any web page can make a
@@ -13,6 +14,7 @@ const OWN_HOST = new RegExp(`^${LOOPBACK}$`, "i");
 /** Pages of this machine, and wallets that are browser extensions. */
 const OWN_ORIGIN = new RegExp(String.raw`^(?:https?://${LOOPBACK}|(?:chrome|moz|safari-web)-extension://[\w-]+)$`, "i");
 const FOREIGN = "this chain serves only programs, wallets and pages of this machine; use 127.0.0.1";
+const PRIVATE = "this chain is private; send JSON-RPC by POST to its whole address, which is in the monitor's run.json";
 
 /** Answers the body of a JSON-RPC request. */
 export type Relay = (body: Buffer) => Promise<Buffer | string>;
@@ -20,17 +22,19 @@ export type Relay = (body: Buffer) => Promise<Buffer | string>;
 /** Takes over a connection that asks for a WebSocket. */
 export type Upgrade = (request: IncomingMessage, head: Buffer) => Promise<void>;
 
-/** Listens on loopback until the thread ends. */
-export async function listenGuarded(port: number, relay: Relay, upgrade: Upgrade): Promise<void> {
+/** Listens on loopback until the thread ends. With a secret, each request's path must begin with it. */
+export async function listenGuarded(port: number, relay: Relay, upgrade: Upgrade, secret?: string): Promise<void> {
   // Some clients offer HTTP/2 with each POST, and expect an ordinary answer.
   const shouldUpgradeCallback = ({ headers }: IncomingMessage) => headers.upgrade?.toLowerCase() === "websocket";
   // Idle connections stay open, so a client that was busy for a while never writes to a closed one.
   const server = createServer({ keepAliveTimeout: 0, shouldUpgradeCallback }, (request, response) => {
-    serve(request, response, relay).catch((error: unknown) => refuse(response, 503, messageOf(error)));
+    if (secret !== undefined && !isToken(request.url?.split("/")[1], secret)) refuse(response, 403, PRIVATE);
+    else serve(request, response, relay).catch((error: unknown) => refuse(response, 503, messageOf(error)));
   });
   server.on("upgrade", (request, socket, head) => {
     socket.on("error", () => undefined); // the client has left
-    if (!isOwn(request)) refuseUpgrade(request, 403, FOREIGN);
+    if (secret !== undefined) refuseUpgrade(request, 403, PRIVATE);
+    else if (!isOwn(request)) refuseUpgrade(request, 403, FOREIGN);
     else upgrade(request, head).catch((error: unknown) => refuseUpgrade(request, 503, messageOf(error)));
   });
   await once(server.listen(port, "127.0.0.1"), "listening");

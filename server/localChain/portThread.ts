@@ -11,11 +11,11 @@ import { serveSocket } from "./sockets.ts";
 let kept: KeptChain | undefined;
 
 const jobs = {
-  async open(port: number, engineUrl: string, keeping: Keeping | undefined) {
-    if (keeping !== undefined) openShortcut(engineUrl); // its sockets end with the thread
+  async open(port: number, engineUrl: string, keeping: Keeping | undefined, secret: string | undefined) {
+    if (keeping !== undefined && secret === undefined) openShortcut(engineUrl); // its sockets end with the thread
     kept = keeping && (await keepChain(engineUrl, keeping, noteApart));
     const relay: Relay = kept?.relay ?? (async (body) => await bodyOf(await post(engineUrl, body)));
-    await listenGuarded(port, relay, (request, head) => serveSocket(request, head, engineUrl, kept));
+    await listenGuarded(port, relay, (request, head) => serveSocket(request, head, engineUrl, kept), secret);
   },
   /** A request of the program itself. It needs no check of its origin, but passes the journal like any other. */
   relay: async (body: string) => String(await kept!.relay(Buffer.from(body), true)),

@@ -1,6 +1,8 @@
-import { Agent, request, type IncomingMessage } from "node:http";
+import { Agent, request } from "node:http";
+import type { Readable } from "node:stream";
 
 import { ownNodes } from "../base/ownNodes.ts";
+import { IPC_SCHEME, postToSocket } from "./ipc.ts";
 
 // JSON-RPC to the engine of a local chain. It does not use `fetch`, which refuses the engine's port as browsers do.
 
@@ -21,7 +23,8 @@ const REQUEST_MS = 600_000;
 const agent = new Agent({ keepAlive: true, timeout: 2_000 });
 
 /** Posts a request, and returns the answer as a stream. */
-export function post(url: string, body: Buffer | string, limitMs = REQUEST_MS): Promise<IncomingMessage> {
+export function post(url: string, body: Buffer | string, limitMs = REQUEST_MS): Promise<Readable> {
+  if (url.startsWith(IPC_SCHEME)) return postToSocket(url, body, limitMs);
   return new Promise((resolve, reject) => {
     const sent = request(url, { agent, method: "POST", headers: { "content-type": "application/json" } }, resolve);
     const timer = setTimeout(() => sent.destroy(new Error(`no answer within ${limitMs / 1000} s`)), limitMs);
@@ -31,7 +34,7 @@ export function post(url: string, body: Buffer | string, limitMs = REQUEST_MS): 
 }
 
 /** The whole body of a request or an answer. */
-export function bodyOf(message: IncomingMessage): Promise<Buffer> {
+export function bodyOf(message: Readable): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     message.on("data", (chunk: Buffer) => chunks.push(chunk));

@@ -24,15 +24,23 @@ const PASSING =
 const SHARED =
   "Every copy must have the whole chain and all signed readings. From them, its reader learns this of the other lenders' GPUs: their number, models, countries and UUIDs; the total cost and the first day of service with which each lot was registered; when they were pledged, replaced and released; and each GPU's hourly availability, faults, use and energy. To keep that from a lender, run one monitor's folder for each lender.";
 
-/** Saves the record and the reports, of all loans or of one. */
-export async function exportRecord(folder: string, to: string, loanName: string | undefined, say: Say): Promise<void> {
+export interface ExportFlags {
+  readonly loan?: string;
+  readonly allLoans?: true;
+}
+
+/** Saves the record and the reports, of one loan or of all. */
+export async function exportRecord(folder: string, to: string, flags: ExportFlags, say: Say): Promise<void> {
   deploymentOf(folder);
   const loans = loansAt(declarationsOf(folder));
-  const loan = loanName === undefined ? undefined : loanNamed(loans, loanName);
+  if (loans.length > 1 && flags.loan === undefined && !flags.allLoans)
+    throw new Failure(
+      "Monitor_WhichLoan",
+      `a copy of all loans shows each lender's terms, debt and reports; name one with --loan: ${loans.map(loanText).join(", ")}; or give --all-loans for an auditor of all`,
+    );
+  const loan = flags.allLoans ? undefined : loanNamed(loans, flags.loan);
   if (loan === undefined || loans.length === 1) {
     await saveCopy(folder, to, say, (fresh) => copyTree(folder, fresh, [FILES.record, FILES.reports]));
-    if (loans.length > 1)
-      say("The copy shows the hosts, costs, terms, debts and reports of all lenders. For one lender, give --loan.");
   } else {
     await saveCopy(folder, to, say, async (fresh) => {
       const months = savedMonths(folder, loan.loanId).map(({ name }) => `${FILES.reports}/${name}`);
@@ -43,8 +51,8 @@ export async function exportRecord(folder: string, to: string, loanName: string 
       return sums;
     });
     say(`The copy has the terms, debt, hosts and reports of ${loanText(loan)} only.`);
+    say(SHARED);
   }
-  if (loans.length > 1) say(SHARED);
 }
 
 /** Saves everything that a start cannot make again. */

@@ -21,6 +21,7 @@ import { Address, strict } from "../protocol/schemaTypes.ts";
 export const FILES = {
   settings: "monitor.json",
   secret: "secret",
+  token: "portal.token",
   hostList: "hosts.csv",
   fleet: "fleet.json",
   unit: "rackbond-monitor.service",
@@ -84,7 +85,7 @@ export type Terms = Static<typeof Terms>;
 /** The GPUs of one model in one host: a row of the list of hosts, and a node in the registry. */
 export type Host = Static<typeof Host>;
 
-/** The process of a running monitor, and where it serves. */
+/** The process of a running monitor, and where it serves. Both addresses have their secrets. */
 export interface Run {
   readonly mark: string;
   readonly folder: string;

@@ -2,13 +2,21 @@ import { createECDH, createHmac, createPrivateKey } from "node:crypto";
 
 import { Wallet } from "ethers";
 
+import { replaceFileSync } from "../base/disk.ts";
+import { makeToken } from "../base/tokens.ts";
 import { readSecret } from "../keys/secrets.ts";
 import { hexOf } from "../protocol/bytes.ts";
 import { nodeKeyHash } from "../protocol/telemetry/identity.ts";
 import { FIRST_LOAN } from "../schemas/schedule.ts";
-import { pathIn } from "./folder.ts";
+import { hasFile, pathIn } from "./folder.ts";
 
 export type Keys = ReturnType<typeof keysOf>;
+
+/** The portal's token. A folder that has none gets one. It is not derived from the secret, so that it can be replaced. */
+export function ensureToken(folder: string): string {
+  if (!hasFile(folder, "token")) replaceFileSync(pathIn(folder, "token"), `${makeToken()}\n`);
+  return readSecret(pathIn(folder, "token"), "the portal's token");
+}
 
 /** All keys of a monitor. They are derived from one secret, so an old backup also has those of newer hosts. */
 export function keysOf(folder: string) {

@@ -17,9 +17,9 @@ import { keysOf, type Keys } from "./keys.ts";
 
 export type Ledger = Awaited<ReturnType<typeof connectLedger>>;
 
-/** Starts the chain that is stored in a folder, on a free port of loopback. A new one begins at `genesisAt`. */
+/** Starts the chain that is stored in a folder, at a secret address of loopback. A new one begins at `genesisAt`. */
 export async function startChainIn(folder: string, closing: Closing, say: Say, genesisAt = clockAt()) {
-  const chain = await startLocalChain({ folder, isKept: true, port: 0, genesisAt, say });
+  const chain = await startLocalChain({ folder, isKept: true, isPrivate: true, port: 0, genesisAt, say });
   closing.add(() => chain.stop());
   return chain;
 }

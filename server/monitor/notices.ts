@@ -109,7 +109,8 @@ function openPost({ folder, say }: Ledger, apiUrl: string, { loanId, holder }: L
   const name = notifyFileOf(loanId);
   let settings;
   try {
-    settings = readNotifySettings(join(folder, name), { api: apiUrl, account: holder });
+    // No link in a message may have the token, which opens the loans of all lenders.
+    settings = readNotifySettings(join(folder, name), { api: new URL(apiUrl).origin, account: holder });
   } catch (error) {
     // Mail can be sent later, but hours that are not recorded are lost.
     say(`warning: nothing is sent until you correct this and restart: ${messageOf(error)}`);

@@ -5,9 +5,11 @@ import { join } from "node:path";
 
 import { buildApp } from "../api/app.ts";
 import { listen } from "../api/listen.ts";
+import { linkWithToken } from "../base/apiClient.ts";
 import { openClosing } from "../base/closing.ts";
 import { loadConfig } from "../base/config.ts";
 import { END_SIGNALS } from "../base/signals.ts";
+import { makeToken } from "../base/tokens.ts";
 import { requireContract } from "../localChain/chain.ts";
 import { JOURNAL_FILE } from "../localChain/journal.ts";
 import { STATE_FILE } from "../localChain/state.ts";
@@ -43,9 +45,10 @@ export async function withRecord<T>(
     await requireContract(followed.provider, record, deployment.addresses.telemetry);
     await followed.follower.catchUp();
     const sources = openReadModel(followed, deployment);
-    const app = await buildApp({ config, sources, monitor: { lenders: [] }, loans: openLoanSources(folder, sources) });
+    const [loans, token] = [openLoanSources(folder, sources), makeToken()];
+    const app = await buildApp({ config, sources, monitor: { lenders: [] }, loans, token });
     closing.add(() => app.close());
-    return await work({ rpcUrl, sources, apiUrl: await listen(app, "127.0.0.1", 0) });
+    return await work({ rpcUrl, sources, apiUrl: linkWithToken(await listen(app, "127.0.0.1", 0), token) });
   } finally {
     await close();
     for (const signal of END_SIGNALS) process.off(signal, interrupt);

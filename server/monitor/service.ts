@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { requirePort } from "../api/listen.ts";
+import { linkWithToken } from "../base/apiClient.ts";
 import { openClosing, type Closing } from "../base/closing.ts";
 import { codeOf, messageOf } from "../base/failure.ts";
 import { processMark, takeLock } from "../base/lock.ts";
@@ -27,6 +28,7 @@ import {
 import { readEntries } from "./hostList.ts";
 import { planImport } from "./history.ts";
 import { openHours } from "./hours.ts";
+import { ensureToken } from "./keys.ts";
 import { connectLedger, isUnstarted, startChainIn } from "./ledger.ts";
 import { limitWarnings, roomOf, roomText } from "./limits.ts";
 import { openLoanSources } from "./loanSources.ts";
@@ -57,9 +59,7 @@ export async function runMonitor(folder: string, signal: AbortSignal, say: Say):
     );
     const notices = openNotices(ledger, apiUrl);
     const reportNext = openHours(ledger, program, settings);
-    say(`the portal is at ${apiUrl}; each hour is reported a few minutes after its end`);
-    if (settings.host !== "127.0.0.1")
-      say(`it listens on ${settings.host} without a login, and shows costs and use to anyone there`);
+    say(`each hour is reported a few minutes after its end; the portal is at ${apiUrl}`);
     let [retryAt, upkeepAt, checkAt] = [0, 0, 0];
     const databaseLog = join(pathIn(folder, "data"), "postgres.log");
     const queries = watchDatabase(databaseLog);
@@ -129,6 +129,7 @@ async function startParts(folder: string, closing: Closing, say: Say, checkReady
   await takeHostList(ledger);
   say(roomText(roomOf(folder, (await liveLots(ledger)).length)));
   const { keys, deployment } = ledger;
+  const token = ensureToken(folder);
   const program = await startProgram({
     deployment,
     rpcUrl,
@@ -141,6 +142,7 @@ async function startParts(folder: string, closing: Closing, say: Say, checkReady
     factors: { ...SITE_FACTORS, overheadE4: SITE_FACTORS.itPerGpuEnergyE4 },
     agents: [],
     api: { host, port },
+    token,
     checkReady,
     followEveryMs: 5_000,
     monitor: {
@@ -151,7 +153,7 @@ async function startParts(folder: string, closing: Closing, say: Say, checkReady
     loansOf: (sources) => openLoanSources(folder, sources),
   });
   closing.add(() => program.stop());
-  const apiUrl = `http://127.0.0.1:${new URL(program.apiUrl).port || 80}`;
+  const apiUrl = linkWithToken(`http://127.0.0.1:${new URL(program.apiUrl).port || 80}`, token);
   const run: Run = { mark: processMark(process.pid)!, folder: realpathSync(folder), rpcUrl, apiUrl };
   writeJson(pathIn(folder, "run"), run);
   closing.add(() => rmSync(pathIn(folder, "run"), { force: true }));

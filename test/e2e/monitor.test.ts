@@ -36,6 +36,7 @@ describe("the portal of a monitor", function () {
     });
     page = await browser.newPage({ baseURL: monitor.url, locale: "en-US", reducedMotion: "reduce" });
     page.setDefaultTimeout(scaledMs(120_000));
+    await page.request.get(monitor.link); // leaves the cookie
   });
   after(async () => {
     await browser.close();

@@ -79,7 +79,9 @@ export async function startMonitorWorld(fromAt: number, stepSec = 60) {
     setClock: (at: number) => replaceFileSync(variables.CLOCK_FILE, String(at * 1000 - Date.now())),
     async start(name: string) {
       const running = run("start", name);
-      return { ...running, url: await running.ready(/the portal is at (\S+);/, 600_000) };
+      const link = await running.ready(/the portal is at (\S+)\n/, 600_000);
+      const { origin: url, searchParams } = new URL(link);
+      return { ...running, link, url, headers: { authorization: `Bearer ${searchParams.get("token")}` } };
     },
     async stop() {
       for (const one of started) await one.stop();

@@ -5,7 +5,7 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { toldToEnd } from "../../base/closing.ts";
 import { Failure } from "../../base/failure.ts";
 import { correctHosts, excludeGpus, replaceGpu, stateDebt } from "../../monitor/changes.ts";
-import { backUp, exportRecord, restore } from "../../monitor/copies.ts";
+import { backUp, exportRecord, restore, type ExportFlags } from "../../monitor/copies.ts";
 import { MAX_WATTS } from "../../monitor/hostList.ts";
 import { initMonitor, type InitOptions } from "../../monitor/init.ts";
 import { counted } from "../../protocol/plural.ts";
@@ -78,10 +78,7 @@ export function monitorCommand(): Command {
     )
     .option("--max-gap-sec <n>", "a longer gap between two scrapes is downtime; 150 at first", countFrom(60, 600))
     .addOption(
-      new Option("--host <address>", "where the portal listens, without a login; 127.0.0.1 at first").choices([
-        "127.0.0.1",
-        "0.0.0.0",
-      ]),
+      new Option("--host <address>", "where the portal listens; 127.0.0.1 at first").choices(["127.0.0.1", "0.0.0.0"]),
     )
     .option("--port <n>", "the portal's port; 3000 at first", countFrom(0, 65_535))
     .action(async (folder: string, { deal, ...flags }: InitOptions & { deal?: string }) => {
@@ -158,9 +155,12 @@ export function monitorCommand(): Command {
 
   command("export", "copy the record and the reports for an auditor, without any key")
     .argument("<copy>", "a new folder")
-    .option("--loan <name>", "only the terms, hosts and reports of the loan with this lender, reference or id")
-    .action(async (folder: string, copy: string, { loan }: { loan?: string }) => {
-      await exportRecord(folder, copy, loan, log);
+    .option(...LOAN)
+    .addOption(
+      new Option("--all-loans", "the terms, hosts and reports of all lenders, for an auditor").conflicts("loan"),
+    )
+    .action(async (folder: string, copy: string, flags: ExportFlags) => {
+      await exportRecord(folder, copy, flags, log);
       print(`Saved in ${resolve(copy)}. It has no keys; rackbond monitor audit checks it.`);
     });
 

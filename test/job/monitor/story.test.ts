@@ -39,7 +39,7 @@ describe("rackbond monitor", function () {
 
   const path = (name: string) => join(world.folder, name);
   const text = (name: string) => readFileSync(path(name), "utf8");
-  const get = <T>(route: string) => apiAt(monitor.url).request<T>("GET", `v1/${route}`);
+  const get = <T>(route: string) => apiAt(monitor.link).request<T>("GET", `v1/${route}`);
   const lots = async () => (await get<{ items: LotDetail[] }>("lots")).items;
   const logged = (line: RegExp) => monitor.ready(line, 600_000);
   const mailed = (sign: RegExp) =>

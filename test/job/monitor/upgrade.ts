@@ -43,7 +43,7 @@ async function growFolderOf(build: string): Promise<void> {
   await passTo(-3);
   await runOlder(`init fleet --prometheus ${world.prometheus.url} --port 0 ${TERMS}`).output();
   const older = runOlder("start fleet");
-  await older.ready(/the portal is at (\S+);/, WAIT_MS);
+  await older.ready(/the portal is at (\S+)/, WAIT_MS);
   await passTo(-2);
   await reportOf(older, at(-3));
   await older.stop();
@@ -74,7 +74,7 @@ async function upgradeFrom(build: string): Promise<void> {
   const smtp = { host: "127.0.0.1", port: mail.port, from: "monitor@example.org" };
   writeFileSync(path("fleet/notify.json"), JSON.stringify({ smtp, recipients: [{ email: "lender@example.org" }] }));
   const older = runOlder("start fleet");
-  await older.ready(/the portal is at (\S+);/, WAIT_MS);
+  await older.ready(/the portal is at (\S+)/, WAIT_MS);
   await passTo(1);
   await reportOf(older, at(0));
   await passTo(26);
@@ -104,7 +104,9 @@ async function upgradeFrom(build: string): Promise<void> {
   await passTo(27);
   expect(await reportOf(monitor, at(26))).to.equal("24 of 24 GPUs");
   const { holder } = JSON.parse(text("fleet/record/terms.json")) as { holder: string };
-  const served = await fetch(`${monitor.url}/v1/collateral.pdf?holder=${holder}&from=2026-01-01&to=2026-01-31`);
+  const served = await fetch(`${monitor.url}/v1/collateral.pdf?holder=${holder}&from=2026-01-01&to=2026-01-31`, {
+    headers: monitor.headers,
+  });
   expect(oldPdf.equals(await served.bytes()), "the portal serves the PDF that was mailed").to.equal(true);
   // 720,000 lose 400 a day, from 576,000 at the end of January.
   expect(await run("report fleet --out now")).to.contain("eligible collateral 575,600.00 USD");

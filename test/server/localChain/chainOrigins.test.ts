@@ -1,13 +1,14 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { request, type IncomingMessage } from "node:http";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 
 import { expect } from "chai";
 
 import { startChain, type LocalChain } from "../../../world/chain.ts";
 import { hiddenAddress } from "../../../server/localChain/engine.ts";
-import { resultOf } from "../../../server/localChain/rpc.ts";
+import { commandLineOf } from "../../../server/localChain/orphans.ts";
+import { answerTo, resultOf } from "../../../server/localChain/rpc.ts";
 
 const MINE = JSON.stringify({ jsonrpc: "2.0", id: 1, method: "evm_mine", params: [] });
 const FOREIGN = "https://foreign.example";
@@ -83,5 +84,43 @@ describe("findings: any web page could change the local chain", function () {
     const { host, port } = await hiddenAddress();
     const refusal = await fetch(`http://${host}:${port}`).catch((error: unknown) => (error as Error).cause);
     expect(refusal).to.have.property("message", "bad port");
+  });
+});
+
+describe("a private chain", function () {
+  this.timeout(120_000);
+  let folder: string;
+  let chain: LocalChain;
+  const start = async () =>
+    (chain = await startChain({ genesisAt: 1, port: 0, folder, isKept: true, isPrivate: true }));
+  before(async () => {
+    folder = mkdtempSync(join(tmpdir(), "rackbond-private-"));
+    await start();
+  });
+  after(async () => {
+    await chain.stop();
+    rmSync(folder, { recursive: true });
+  });
+
+  it("takes nothing without its secret, which is new at each start", async () => {
+    const { pathname: earlier } = new URL(chain.url);
+    await resultOf(chain.url, "evm_mine");
+    await chain.stop();
+    const { origin } = new URL((await start()).url);
+    for (const path of ["", "/direct", earlier])
+      expect((await answerTo(origin + path, { method: "evm_mine" })).error?.message, path).to.contain("private");
+    const upgraded = await new Promise<IncomingMessage>((resolve, reject) => {
+      request(origin, { headers: UPGRADE, agent: false }, resolve).on("upgrade", resolve).on("error", reject).end();
+    });
+    expect(upgraded.resume().statusCode).to.equal(403);
+    expect(await resultOf(chain.url, "eth_blockNumber")).to.equal("0x1");
+  });
+
+  it("leaves other users no way to its engine", async function () {
+    if (process.platform !== "linux") this.skip();
+    const { pid } = JSON.parse(readFileSync(join(folder, "chain.run.json"), "utf8")) as { pid: number };
+    const [, host, socket] = /--host.([\d.]+).*--ipc.([^\s\0]+)/.exec(commandLineOf(pid)) ?? [];
+    expect(host).to.equal("127.255.255.255");
+    expect(statSync(dirname(socket!)).mode & 0o077).to.equal(0);
   });
 });

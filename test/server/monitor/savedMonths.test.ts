@@ -312,7 +312,12 @@ describe("a monitor's saved months", function () {
   describe("with a schedule", () => {
     let restated: CollateralReport;
     const save = (loanId: string, name: string) => saveMonth(folder, sources(), monthAt(folder, loanId, name), quiet);
-    const ask = async (query: string) => await fetch(`${served.apiUrl}/v1/${query}`);
+    const ask = async (query: string) => {
+      const { origin, searchParams } = new URL(served.apiUrl);
+      return await fetch(`${origin}/v1/${query}`, {
+        headers: { authorization: `Bearer ${searchParams.get("token")}` },
+      });
+    };
     const loans = async () => ((await (await ask("monitor/loans")).json()) as MonitorLoans).loans;
 
     before(async () => {
@@ -545,7 +550,7 @@ describe("a monitor's saved months", function () {
       for (const [place, [lender, foreign]] of Object.entries(loans).entries()) {
         const copy = join(root, `lender-${place}`);
         const said: string[] = [];
-        await exportRecord(folder, copy, lender, (line) => said.push(line));
+        await exportRecord(folder, copy, { loan: lender }, (line) => said.push(line));
         expect(said.join()).to.contain("one monitor's folder for each lender");
         for (const name of globSync(["record/{terms,declarations}.json", "reports/**/*.{csv,json,txt}"], { cwd: copy }))
           expect(
@@ -556,6 +561,20 @@ describe("a monitor's saved months", function () {
         const hash = [hashOf(place === 0 ? RESTATED : "loan-2/2026-01")];
         expect(await auditServed(copy, { ...served, sources: sources() }, { hash }, quiet)).to.deep.equal([]);
       }
+    });
+
+    it("exports several loans only if all are asked for", async () => {
+      const run = (...flags: string[]) => runHere(root, {}, ["monitor", "export", folder, "whole", ...flags]);
+      const { code, said } = await run();
+      expect(said).to.contain("--loan: First Bank & Co").and.contain("--all-loans");
+      expect([code, globSync("whole*", { cwd: root })]).to.deep.equal([1, []]);
+      expect((await run("--all-loans")).code).to.equal(0);
+      expect(globSync("whole/reports/{,loan-2/}2026-01", { cwd: root })).to.have.length(2);
+    });
+
+    it("closes the portal and the chain that it serves for a command", async () => {
+      const ask = async (url: string) => (await fetch(`${new URL(url).origin}/v1/summary`)).status;
+      expect([await ask(served.apiUrl), await ask(served.rpcUrl)]).to.deep.equal([401, 403]);
     });
 
     it("computes the fleet page once for each loan, however often it is asked", async () => {
