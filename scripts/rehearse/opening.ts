@@ -46,7 +46,6 @@ export async function openFacility(stage: Stage): Promise<Opened> {
     oracles,
     auditor: cast.auditor.address,
     "min-category": "Professional",
-    guarded: true,
   });
   const feed = shape.hasSequencer ? await new MockSequencer__factory(cast.admin.connect(provider)).deploy() : undefined;
   const setSequencer = feed && ((isUp: boolean) => send(feed.set(isUp ? 0 : 1, startAt - DAY_SEC)));

@@ -14,8 +14,9 @@ import { openRecord, readState } from "../../server/cli/deploy/state.ts";
 import { until } from "../../world/until.ts";
 import { runHere } from "../worlds/commands.ts";
 import { DEPLOYER, deployArgs, facilityArgs, openDealLot } from "../worlds/deploying.ts";
+import { writeKeystore } from "../worlds/keystores.ts";
 
-const DEPLOY = deployArgs().map((word) => (word === "31337" ? "11155111" : word));
+const DEPLOY = deployArgs("--min-category", "Professional").map((word) => (word === "31337" ? "11155111" : word));
 
 describe("deploying to Geth under Amsterdam", () => {
   const closing = openClosing();
@@ -31,7 +32,7 @@ describe("deploying to Geth under Amsterdam", () => {
     const variables = {
       RACKBOND_DEPLOYMENT: "deployment.json",
       RACKBOND_RPC_URL: front.url,
-      RACKBOND_GAS_KEY: `plain:${DEPLOYER.privateKey}`,
+      RACKBOND_GAS_KEY: writeKeystore(folder, DEPLOYER),
     };
     const run = (args: readonly string[], more = {}) => runHere(folder, { ...variables, ...more }, args);
     const gasOf = async (args: readonly string[]) => {

@@ -20,6 +20,7 @@ import { runHere, startService } from "../worlds/commands.ts";
 import { lotsOf, registryCalls } from "../worlds/crowded.ts";
 import { watchLot } from "../worlds/feedDays.ts";
 import { FORKS, expectStated, startMeasuring } from "./measuring.ts";
+import { writeKeystore } from "../worlds/keystores.ts";
 
 const LOT_GPUS = 10_000n;
 const [ADMIN, AUDITOR, KEEPER] = ["admin", "auditor", "keeper"].map((name) => new Wallet(id(name))) as [
@@ -41,7 +42,7 @@ async function deployed(fork: Fork, lotCount: number, closing: Closing) {
   const run = async (wallet: Wallet, command: string) => {
     const outcome = await runHere(
       folder,
-      { ...place, RACKBOND_GAS_KEY: `plain:${wallet.privateKey}` },
+      { ...place, RACKBOND_GAS_KEY: writeKeystore(folder, wallet) },
       command.split(" "),
     );
     expect(outcome.code, outcome.said).to.equal(0);
@@ -49,7 +50,10 @@ async function deployed(fork: Fork, lotCount: number, closing: Closing) {
   };
   const signers = oracleWallets(1);
   const parties = `--oracles ${signers.map(({ address }) => address).join()} --auditor ${AUDITOR.address}`;
-  await run(ADMIN, `deploy --chain-id ${geth.chainId} --asset test --start-epoch ${START_EPOCH} ${parties}`);
+  await run(
+    ADMIN,
+    `deploy --chain-id ${geth.chainId} --asset test --min-category Retail --start-epoch ${START_EPOCH} ${parties}`,
+  );
   const deployment = readDeployment(place.RACKBOND_DEPLOYMENT);
   const { telemetry, lotFeed } = contractsAt(deployment.addresses, provider);
   const calls = registryCalls(deployment);

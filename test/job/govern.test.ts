@@ -118,7 +118,13 @@ describe("governing by command", function () {
     const seats = Object.fromEntries(OFFICES.map((office) => [office, OFFICER.address]));
     writeFileSync(
       file("seats.json"),
-      JSON.stringify({ ...seats, ADMIN: MULTISIG, RISK: MULTISIG, AGENT: COLLEAGUE.address }),
+      JSON.stringify({
+        ...seats,
+        ADMIN: MULTISIG,
+        RISK: MULTISIG,
+        AGENT: COLLEAGUE.address,
+        drop: [`AUDITOR ${AUDITOR}`],
+      }),
     );
     await govern(DEPLOYER, "handover --seats seats.json");
     handedOver = readFileSync(file("deployment.json"), "utf8");

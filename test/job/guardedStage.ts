@@ -17,7 +17,7 @@ import { headAt } from "../../world/blockTime.ts";
 import { castOf } from "../../world/cast.ts";
 import { fund, presentCredential } from "../../world/seed.ts";
 import { runHere } from "../worlds/commands.ts";
-import { DEPLOYER, deployArgs, GENESIS_AT, startDeployStage } from "../worlds/deploying.ts";
+import { AUDITOR, DEPLOYER, deployArgs, GENESIS_AT, startDeployStage } from "../worlds/deploying.ts";
 import { advanceTo } from "../worlds/withProgram.ts";
 
 // A guarded deployment before its hand-over, with the template's lease on lot 1 and an idle lot 2. No oracle reports.
@@ -74,7 +74,10 @@ export async function startGuardedStage() {
   };
   const handOver = async () => {
     const seats = Object.fromEntries(OFFICES.map((office) => [office, staff.address]));
-    writeFileSync(join(folder, "seats.json"), JSON.stringify(seats));
+    writeFileSync(
+      join(folder, "seats.json"),
+      JSON.stringify({ ...seats, keep: [`AUDITOR ${AUDITOR}`, `PROVIDER ${CAST.kycProvider.address}`] }),
+    );
     await run(DEPLOYER, "deploy handover --seats seats.json");
   };
   /** Funds and draws the first facility. The lender takes what the insider leaves of tranche A. */

@@ -8,6 +8,7 @@ import { ROOT } from "../../scripts/packages/files.ts";
 import { launch } from "../../world/launch.ts";
 import { startEmptyChain, type OwnSite } from "../worlds/chain.ts";
 import { runHere } from "../worlds/commands.ts";
+import { writeKeystore } from "../worlds/keystores.ts";
 
 // The tasks and scripts, through Hardhat's own command line.
 
@@ -75,15 +76,16 @@ describe("Hardhat", () => {
     }
   });
 
-  it("gives a public chain neither test values nor a test key, and uses its network's account", async () => {
+  it("gives a public chain neither test values nor a test key, and takes its network's account only from a keystore", async () => {
     await site.provider.send("anvil_setChainId", [11_155_111]);
     const refused = await hardhat("run scripts/deploy.ts --network own");
     expect(refused.said).to.contain("give --asset, --oracles, --auditor to: npx hardhat deploy --network own");
     expect(refused.code).to.equal(2);
     const oracles = ["1", "2", "3", "4"].map((seed) => new Wallet(id(seed)).address).join();
-    const task = `deploy --asset test --oracles ${oracles} --auditor ${OWN.address} --min-category Professional --guarded --dry-run --json`;
+    const task = `deploy --asset test --oracles ${oracles} --auditor ${OWN.address} --min-category Professional --dry-run --json`;
     expect((await hardhat(`${task} --network localhost`)).said).to.contain("has no key to deploy with");
-    const { out } = await hardhat(`${task} --network own`);
+    expect((await hardhat(`${task} --network own`)).said).to.contain("plain-text keys are refused");
+    const { out } = await hardhat(`${task} --network own --gas-key ${writeKeystore(folder, OWN)}`);
     expect(JSON.parse(out)).to.include({
       chainId: 11_155_111,
       deployer: OWN.address,

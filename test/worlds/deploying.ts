@@ -14,6 +14,7 @@ import { domainOf } from "../../server/protocol/typed.ts";
 import type { LocalChain } from "../../world/chain.ts";
 import { startEmptyChain } from "./chain.ts";
 import { runHere, startProcess, type Outcome } from "./commands.ts";
+import { writeKeystore } from "./keystores.ts";
 
 // For tests of deploying itself: an empty chain with blocks of 12 seconds and the limits of public chains.
 
@@ -54,13 +55,14 @@ export interface DeployStage {
   stop(): Promise<void>;
 }
 
-export async function startDeployStage(): Promise<DeployStage> {
-  const { folder, chain, provider, stop } = await startEmptyChain({ genesisAt: GENESIS_AT, isStrict: true });
+/** With a `chainId`, it stands for a public chain, so the deployer's key is in a keystore. */
+export async function startDeployStage(chainId?: number): Promise<DeployStage> {
+  const { folder, chain, provider, stop } = await startEmptyChain({ genesisAt: GENESIS_AT, isStrict: true, chainId });
   await provider.send("anvil_setBlockTimestampInterval", [12]);
   const variablesFor = (rpcUrl: string) => ({
     RACKBOND_DEPLOYMENT: "deployment.json",
     RACKBOND_RPC_URL: rpcUrl,
-    RACKBOND_GAS_KEY: `plain:${DEPLOYER.privateKey}`,
+    RACKBOND_GAS_KEY: chainId === undefined ? `plain:${DEPLOYER.privateKey}` : writeKeystore(folder, DEPLOYER),
   });
   const runUntil = async (killing: Killing, args: readonly string[]): Promise<Outcome> => {
     const trap = await openTrap(chain.url, killing, () => running.child.kill("SIGKILL"));

@@ -33,20 +33,20 @@ describe("Findings: what outlasts the hand-over", function () {
   afterEach(() => w.provider.send("evm_revert", [snapshot]));
   after(() => w.stop());
 
-  async function run(line: string) {
+  async function run(line: string, expectedCode = 0) {
     const variables = {
       RACKBOND_DEPLOYMENT: "deployment.json",
       RACKBOND_RPC_URL: w.chain.url,
       RACKBOND_GAS_KEY: `plain:${w.cast.admin.privateKey}`,
     };
     const { code, out, said } = await runHere(w.folder, variables, [...line.split(" "), "--json"]);
-    expect(code, said).to.equal(0);
-    return { said, ...(JSON.parse(out) as { changedRules: string[]; otherHolders: string[] }) };
+    expect(code, said).to.equal(expectedCode);
+    return { said, ...(JSON.parse(out || "{}") as { changedRules: string[]; kept: string[]; dropped: string[] }) };
   }
-  function handOver(flags: string, others: object = {}) {
+  function handOver(flags: string, others: object, expectedCode = 0) {
     const seats = Object.fromEntries(OFFICES.map((office) => [office, w.cast.saver.address]));
     writeFileSync(join(w.folder, "seats.json"), JSON.stringify({ ...seats, ...others }));
-    return run(`deploy handover --seats seats.json ${flags}`.trim());
+    return run(`deploy handover --seats seats.json ${flags}`.trim(), expectedCode);
   }
 
   it("deploy verify finds no change in a new deployment, open or guarded", async () => {
@@ -63,8 +63,8 @@ describe("Findings: what outlasts the hand-over", function () {
   it("deploy verify names a public function, by which the former deployer can take a bond", async () => {
     const [{ authority, bonds }, { admin, operator, oracles }] = [contracts, w.cast];
     await send(authority.setTargetFunctionRole(bonds, [bonds.slash.fragment.selector], PUBLIC_ROLE_ID));
-    await handOver("");
-    const { said, changedRules } = await run("deploy verify");
+    await handOver("", { AUDITOR: w.cast.auditor.address });
+    const { said, changedRules } = await run("deploy verify", 1);
     const change = `bonds.slash at ${w.deployment.addresses.bonds} is for EVERYBODY, not for SLASHER`;
     expect(changedRules).to.deep.equal([change]);
     expect(said).to.contain(change);
@@ -90,7 +90,7 @@ describe("Findings: what outlasts the hand-over", function () {
     await send(authority.updateAuthority(gate, exchange));
     await send(authority.setRoleAdmin(ROLES.SLASHER.roleId, PUBLIC_ROLE_ID));
     await send(authority.setRoleGuardian(ROLES.RISK.roleId, ROLES.AUDITOR.roleId));
-    const { changedRules } = await run("deploy verify");
+    const { changedRules } = await run("deploy verify", 1);
     expect(changedRules.map((change) => change.replaceAll(/( at|,) 0x\w+/g, ""))).to.have.members([
       "telemetry.halt is for ADMIN, not for HALTER",
       "markets.pauseBorrowing is for ADMIN, not for GUARDIAN",
@@ -108,14 +108,38 @@ describe("Findings: what outlasts the hand-over", function () {
     expect(await lacksFunction(bonds, selector)).to.equal(true);
   });
 
-  it("deploy handover names an earlier auditor and a deployer that keep a role, also in a dry run", async () => {
-    const { admin, auditor } = w.cast;
-    expect((await handOver("--dry-run", { AUDITOR: auditor.address })).otherHolders).to.deep.equal([]);
-    await send(contracts.authority.grantRole(ROLES.SLASHER.roleId, admin, 0));
-    for (const flags of ["--dry-run", "", ""]) {
-      const { said, otherHolders } = await handOver(flags);
-      expect(otherHolders).to.deep.equal([`AUDITOR ${auditor.address}`, `SLASHER ${admin.address}`]);
-      expect(said).to.contain(otherHolders.join(", "));
-    }
+  it("deploy handover refuses until its file keeps or drops each other holder, provider and publisher", async () => {
+    const [{ admin, auditor, keeper, operator }, { authority, gate, computeIndex }] = [w.cast, contracts];
+    await send(authority.grantRole(ROLES.SLASHER.roleId, admin, 0));
+    await send(authority.grantRole(ROLES.RISK.roleId, keeper, 0));
+    for (const provider of [admin, keeper, operator]) await send(gate.listProvider(provider, true));
+    await send(gate.listProvider(operator, false));
+    await send(computeIndex.listPublisher(admin, true));
+    const keep = [`RISK ${keeper.address}`, `PROVIDER ${keeper.address}`];
+    const drop = [
+      `AUDITOR ${auditor.address}`,
+      ...["SLASHER", "PROVIDER", "PUBLISHER"].map((one) => `${one} ${admin.address}`),
+    ];
+    const { said } = await handOver("", {}, 1);
+    expect(JSON.parse(/\[.*\]/.exec(said)![0])).to.have.members([...keep, ...drop]);
+    expect((await handOver("--dry-run", { keep, drop: [...drop, keep[0]] }, 1)).said).to.contain(`["${keep[0]}"]`);
+
+    expect(await handOver("", { keep, drop: drop.map((one) => one.toLowerCase()) })).to.deep.include({
+      kept: keep,
+      dropped: drop,
+    });
+    expect([...(await authority.hasRole(ROLES.RISK.roleId, keeper))]).to.deep.equal([
+      true,
+      BigInt(ROLES.RISK.delaySec),
+    ]);
+    expect(await gate.isProvider(keeper)).to.equal(true);
+    const left = [
+      (await authority.hasRole(ROLES.AUDITOR.roleId, auditor)).isMember,
+      (await authority.hasRole(ROLES.SLASHER.roleId, admin)).isMember,
+      await gate.isProvider(admin),
+      await computeIndex.isPublisher(admin),
+    ];
+    expect(left).not.to.include(true);
+    await handOver("", { keep, drop });
   });
 });

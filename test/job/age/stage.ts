@@ -20,6 +20,7 @@ import { dayText } from "../pilot/network.ts";
 import { commandsOf } from "./guide.ts";
 import { openMeter } from "./meter.ts";
 import { addOldLots } from "./oldLots.ts";
+import { writeKeystore } from "../../worlds/keystores.ts";
 
 // An old deployment with its portal, and a user's account at a node.
 
@@ -59,7 +60,7 @@ export async function setStage(dayCount: number, oldLotCount: number, closing: C
     HOME,
     RACKBOND_MODE: "development",
     RACKBOND_RPC_URL: node.url,
-    RACKBOND_GAS_KEY: `plain:${CAST[name].privateKey}`,
+    RACKBOND_GAS_KEY: writeKeystore(folder, CAST[name]),
     RACKBOND_API: existsSync(join(folder, "api")) ? portalUrl : undefined,
     RACKBOND_DEPLOYMENT: name === "deployer" || name === "keeper" ? DEPLOYMENT_FILE : undefined,
   });

@@ -4,6 +4,7 @@ import { startProvider } from "../../../scripts/rehearse/provider.ts";
 import type { Closing } from "../../../server/base/closing.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import type { Stage } from "./stage.ts";
+import { writeKeystore } from "../../worlds/keystores.ts";
 
 /** The node of a keeper that runs the month's end. */
 export async function startKeeperNode(stage: Stage, closing: Closing) {
@@ -39,6 +40,6 @@ export function keeperVariables({ folder, deploymentFile, cast }: Stage, rpcUrl:
     RACKBOND_MODE: "development",
     RACKBOND_DEPLOYMENT: deploymentFile,
     RACKBOND_RPC_URL: rpcUrl,
-    RACKBOND_GAS_KEY: `plain:${cast.keeper.privateKey}`,
+    RACKBOND_GAS_KEY: writeKeystore(folder, cast.keeper),
   };
 }

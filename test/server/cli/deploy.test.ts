@@ -1,10 +1,8 @@
 import { existsSync, readFileSync, readdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { PassThrough, Readable } from "node:stream";
 import { Command } from "commander";
 import { expect } from "chai";
 import { Wallet, getCreateAddress, id, parseUnits } from "ethers";
-import { unnamedCategory } from "../../../server/cli/deploy/category.ts";
 import { withRun } from "../../../server/cli/deploy/run.ts";
 import type { StepState } from "../../../server/cli/deploy/state.ts";
 import { compareCode } from "../../../server/deploy/compare.ts";
@@ -100,15 +98,10 @@ describe("rackbond deploy", function () {
     expect(BigInt(result["costWei"] as string)).to.equal(
       BigInt(result["gasUnits"] as string) * BigInt(result["feePerGasWei"] as string),
     );
-    expect(said).to.contain("which is not included").and.contain("admits retail investors");
+    expect(said).to.contain("which is not included");
     expect(result["minCategory"]).to.equal("Retail");
-    expect(said).to.contain("spot sales, auctions and power stay open");
+    expect(result["isGuarded"], "a local chain is guarded only if asked").to.equal(false);
     expect(existsSync(file("rackbond-deployment.json"))).to.equal(false);
-  });
-
-  it("asks a terminal for the lowest category until it gets one, but does not wait for ever", async () => {
-    expect(await unnamedCategory(Readable.from(["\nyes\n professional\n"]))).to.equal("Professional");
-    expect(await unnamedCategory(new PassThrough(), 0.01)).to.equal("Retail");
   });
 
   it("adds the fee for data on L1, and that of the chain's operator, where the chain tells them", async () => {
@@ -275,8 +268,12 @@ describe("rackbond deploy", function () {
     expect(await refusalOf(handOver({ ...seats, RISK: DEPLOYER.address }))).to.contain("RISK is the deployer itself");
     expect(await refusalOf(handOver({ ...seats, AGENT: "nobody" }))).to.contain("AGENT has no valid address");
     expect(await refusalOf(handOver({ ...seats, CURATOR: AUDITOR }))).to.contain("remove CURATOR from the file");
+    expect(await refusalOf(handOver({ ...seats, keep: "PROVIDER" }))).to.contain("keep must be a list");
     expect(await refusalOf(["govern", "grant", "LIMITER", AUDITOR], "govern.json")).to.contain("is a role of a vault");
-    const { code, said } = await stage.run([...handOver(seats), "--json"]);
+    const { code, said } = await stage.run([
+      ...handOver({ ...seats, drop: [`AUDITOR ${AUDITOR}`, `PROVIDER ${DEPLOYER.address}`] }),
+      "--json",
+    ]);
     expect(code, said).to.equal(0);
     const { authority } = contractsAt(deployment().addresses, stage.provider);
     for (const office of OFFICES) {

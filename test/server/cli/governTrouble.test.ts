@@ -45,10 +45,20 @@ describe("governing a deal in trouble", function () {
       await send(world.cast.offices[office].connect(world.provider).sendTransaction({ to, data }));
     return (JSON.parse(out) as { calls: [{ id: string; inWords: Record<string, string> }] }).calls[0];
   }
+  function writeSeats(without?: Office): void {
+    const { offices, auditor, kycProvider, publishers } = world.cast;
+    const seats = Object.entries(offices).flatMap(([office, { address }]) =>
+      office === without ? [] : [[office, address] as const],
+    );
+    const keep = [
+      `AUDITOR ${auditor.address}`,
+      `PROVIDER ${kycProvider.address}`,
+      ...publishers.map(({ address }) => `PUBLISHER ${address}`),
+    ];
+    writeFileSync(join(world.folder, "seats.json"), JSON.stringify({ ...Object.fromEntries(seats), keep }));
+  }
   async function handOver(without?: Office, expectedCode = 0): Promise<string> {
-    const offices = Object.entries(world.cast.offices).filter(([office]) => office !== without);
-    const seats = Object.fromEntries(offices.map(([office, { address }]) => [office, address]));
-    writeFileSync(join(world.folder, "seats.json"), JSON.stringify(seats));
+    writeSeats(without);
     const { code, said } = await govern("handover --seats seats.json", world.cast.admin);
     expect(code, said).to.equal(expectedCode);
     return said;
@@ -66,8 +76,7 @@ describe("governing a deal in trouble", function () {
 
   it("shows a dry run to a key without gas, and then says what is lacking", async () => {
     const { admin, offices } = world.cast;
-    const seats = Object.fromEntries(Object.entries(offices).map(([office, { address }]) => [office, address]));
-    writeFileSync(join(world.folder, "seats.json"), JSON.stringify(seats));
+    writeSeats();
     await world.provider.send("hardhat_setBalance", [admin.address, "0x0"]);
     for (const line of ["handover --seats seats.json", `grant AGENT ${offices.AGENT.address}`]) {
       const { code, out, said } = await govern(`${line} --dry-run`, admin);
@@ -134,11 +143,13 @@ describe("governing a deal in trouble", function () {
     await send(authority.setTargetFunctionRole(facilities, [selectorOf(PERMITS.CLOSED)], PERMITS.CLOSED.roleId));
     await send(authority.grantRole(PERMITS.CLOSED.roleId, other, 0));
     expect((await verify()).join("\n")).to.match(
-      new RegExp(`^${admin.address} can sell.*\\n.* has offerLot\\n.*held by ${other},.*$`),
+      new RegExp(
+        `^${admin.address} can sell.*\\n.* has offerLot\\n.*held by ${other},.*\\n.*facility.offerLot .* is for AGENT, not for ENFORCER$`,
+      ),
     );
     await send(authority.revokeRole(ROLES.ENFORCER.roleId, admin));
     await send(authority.revokeRole(PERMITS.CLOSED.roleId, other));
-    expect((await verify()).join("\n")).to.match(/^No account holds both.*\n.* has offerLot$/);
+    expect((await verify()).join("\n")).to.match(/^No account holds both.*\n.* has offerLot\n.*access rule.*$/);
   });
 
   it("names the guardian's pause before each kind of markdown, and before no other change", async () => {

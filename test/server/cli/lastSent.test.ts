@@ -6,6 +6,7 @@ import { startProvider, type Provider } from "../../../scripts/rehearse/provider
 import { BEHIND_MS, readLastSent, type LastSent } from "../../../server/cli/lastSent.ts";
 import { runHere } from "../../worlds/commands.ts";
 import { startDeployed } from "../../worlds/deployed.ts";
+import { writeKeystore } from "../../worlds/keystores.ts";
 
 const LATE_MS = 1_500;
 
@@ -33,7 +34,7 @@ describe("commands that follow each other behind a late node", function () {
         TMPDIR: join(world.folder, "tmp"),
         RACKBOND_DEPLOYMENT: "deployment.json",
         RACKBOND_RPC_URL: node.url,
-        RACKBOND_GAS_KEY: `plain:${world.cast.saver.privateKey}`,
+        RACKBOND_GAS_KEY: writeKeystore(world.folder, world.cast.saver),
         ...variables,
       },
       line.split(" "),

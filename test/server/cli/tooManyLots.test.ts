@@ -17,6 +17,7 @@ import { startCopy, type OwnSite, type Site } from "../../worlds/chain.ts";
 import { runHere } from "../../worlds/commands.ts";
 import { inventoryOf, lotsOf, registryCalls } from "../../worlds/crowded.ts";
 import { deployOn } from "../../worlds/deployed.ts";
+import { writeKeystore } from "../../worlds/keystores.ts";
 
 // Nodes take no report of more than 508 lots, so one attestation too many stopped the meters of every deal.
 
@@ -63,9 +64,11 @@ describe("Attesting on a public network with 249 attested lots of 353", () => {
   const attesting = (...lots: number[]) => lots.map(registryCalls(context.deployment).attest);
   const fill = (lastLot: number) => sendAll(site, auditor, attesting(...lotsOf(250, lastLot)));
   const roomFor = (...lots: number[]) => demandReportRoom(context, lots.map(BigInt));
-  const key = `plain:${auditor.privateKey}`;
-  const variables = { RACKBOND_DEPLOYMENT: "deployment.json", RACKBOND_GAS_KEY: key, RACKBOND_AUDITOR_KEY: key };
-  const run = (...args: string[]) => runHere(site.folder, { ...variables, RACKBOND_RPC_URL: site.chain.url }, args);
+  const run = (...args: string[]) => {
+    const key = writeKeystore(site.folder, auditor);
+    const variables = { RACKBOND_DEPLOYMENT: "deployment.json", RACKBOND_GAS_KEY: key, RACKBOND_AUDITOR_KEY: key };
+    return runHere(site.folder, { ...variables, RACKBOND_RPC_URL: site.chain.url }, args);
+  };
   const SAFE = ["--as", auditor.address, "--safe-file", "batch.json", "--session", "session.json"];
   const expectRefused = async (...args: string[]) => {
     const { code, said } = await run(...args);

@@ -54,7 +54,11 @@ describe("deploy, facility and govern on a deployment of 0.10.0", () => {
     return said;
   };
   const handOver = async (offices: readonly string[]) => {
-    writeFileSync(file("seats.json"), JSON.stringify(Object.fromEntries(offices.map((one) => [one, STAFF.address]))));
+    const seats = Object.fromEntries(offices.map((one) => [one, STAFF.address]));
+    writeFileSync(
+      file("seats.json"),
+      JSON.stringify({ ...seats, keep: [`AUDITOR ${AUDITOR}`, `AGENT ${STAFF.address}`] }),
+    );
     await done("deploy handover --seats seats.json");
   };
   /** Makes a proposal, and executes it after the longest delay. */
