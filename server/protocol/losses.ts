@@ -7,7 +7,12 @@ import { Refusal } from "./refusal.ts";
 export const LOSSES = {
   price: "the price is far from the value of what is traded or pledged",
   providerDown: "the seller's provider, which would let you in, is down",
+  inDefault: "the sponsor, the borrower or a lessee is in default in another facility",
   rate: "the rate is far from the newest one",
+  uncompared: "the GPUs could not be compared with those of every other lot",
+  oneName: "GPUs are not known by both their serial and their UUID, so they could be financed twice",
+  noInvoices: "no invoice confirms the lot's cost",
+  partial: "a part of what was asked for could not be checked",
   otherTenants: "the keys may open the hours of other tenants",
   lowPrice: "the hardware is sold for less than was raised for it",
   breach: "the lot breaks a covenant of its facility or its lease",

@@ -16,10 +16,8 @@ import { lendersOf } from "../operator/lenders.ts";
 import { clausesOf, type Clause } from "./callWords.ts";
 import { encodeCreation } from "./creation.ts";
 import { demandSoundCreation } from "./creationChecks.ts";
-import { demandOpen, differencesOf, lettingsOf, type Dossier } from "./dossier.ts";
+import { demandOpen, differencesOf, lettingsOf, readFiling, type Dossier } from "./dossier.ts";
 import { listLaunchStops } from "./launchStops.ts";
-import { compareLeaseTimes } from "./leaseTiming.ts";
-import { demandSuitableLots } from "./lotChecks.ts";
 import { callWarnings } from "./platform.ts";
 
 // An approval is an ordinary call of an office, with its delay. Each party derives the call from the application, so
@@ -122,8 +120,7 @@ export async function planApproval(context: ActionContext, dossier: Dossier): Pr
   if (office === "issuer") {
     demandOpen({ ...dossier, facility: await facilityOnChain(context, dossier) });
     await demandAgent(context);
-    await demandSoundCreation(context, calls[0]!.data, dossier.deal);
-    await demandSuitableLots(context, dossier.deal, dossier.lotIds.map(BigInt));
+    await demandSoundCreation(context, calls[0]!.data, readFiling(dossier), dossier.lotIds.map(BigInt));
   }
   const nowAt = await chainTimeAt(context);
   const steps: CallStep[] = [];
@@ -146,7 +143,6 @@ export async function planApproval(context: ActionContext, dossier: Dossier): Pr
     en: `The role has a delay. Approve again from ${from}, to make the call.`,
     ja: `この役割には待機期間があります。${from}以降に再度承認すると実行されます。`,
   };
-  const listings = office === "issuer" ? await listingsOf(context, dossier) : [];
   const clauses = await requestClauses(context, dossier, request);
   return {
     steps,
@@ -155,7 +151,6 @@ export async function planApproval(context: ActionContext, dossier: Dossier): Pr
       ...(office === "issuer" ? await listLaunchStops(context, calls[0]!.data) : []),
       ...callWarnings(dossier.deal),
       ...(await differencesOf(context, dossier)),
-      ...(await compareLeaseTimes(context, dossier.deal, listings)),
       ...earlyEndNotes(dossier.deal),
       ...(doneAt > nowAt ? [again] : []),
     ],

@@ -27,9 +27,12 @@ import { BPS } from "../../protocol/units.ts";
 import { chainTimeAt, type ActionContext } from "../action.ts";
 import { unratedLeaseIds } from "../lending/lendingRisks.ts";
 import { unitOf } from "../stablecoin/wallet.ts";
+import { listDefaultStops } from "./defaultedParties.ts";
+import { judgeLetting } from "./lotChecks.ts";
+import { judgeLots, type Filing } from "./lotDifferences.ts";
 
-// Judges a call to the factory by the lots, leases and ratings that the chain has. A deal file only describes them, so
-// its word is not enough. This is asked before the creation, because terms cannot be changed.
+// The review that all ways to a facility share. It judges a call to the factory by the lots, leases and ratings that the
+// chain has, and compares them with the deal file. This is asked before the creation, because terms cannot be changed.
 
 type Chain = Pick<ActionContext, "contracts" | "deployment" | "provider">;
 
@@ -44,20 +47,51 @@ export function isCreation({ deployment }: Chain, { to, data }: { to: string; da
   return to.toLowerCase() === deployment.addresses.facilities.toLowerCase() && data.startsWith(CREATION.selector);
 }
 
-/** Refuses a creation that is unsafe or must fail. Only with the call's `deal` is a gap accepted, or a table judged. */
-export async function demandSoundCreation(chain: Chain, data: string, deal?: Deal): Promise<void> {
-  demandNoRefusal(deal === undefined ? [] : judgeTerms(deal));
-  demandNoRefusal(await judgeCreation(chain, data, deal));
+/**
+ * Refuses a creation that is unsafe, must fail, or lists other lots and leases than its file has. Only with that file is
+ * a gap accepted, or a table judged. `lotIds` gives the order in which an application named the lots.
+ */
+export async function demandSoundCreation(
+  chain: Chain,
+  data: string,
+  filing?: Filing,
+  lotIds?: readonly bigint[],
+): Promise<void> {
+  demandNoRefusal(filing === undefined ? [] : judgeTerms(filing.deal));
+  demandNoRefusal(await judgeCreation(chain, data, filing, lotIds));
 }
 
-export async function judgeCreation(chain: Chain, data: string, deal?: Deal): Promise<Refusal[]> {
-  const { listings, borrower } = decodeCreation(data);
+export async function judgeCreation(
+  chain: Chain,
+  data: string,
+  filing?: Filing,
+  lotIds?: readonly bigint[],
+): Promise<Refusal[]> {
+  const { settings, listings, borrower } = decodeCreation(data);
   const unfit = await judgeListings(chain, listings, borrower);
-  if (unfit.length > 0) return unfit;
+  const listedIds = lotIds ?? listings.map(({ lotId }) => lotId);
+  const differing = filing && listings.length > 0 ? await judgeLots(chain, filing, listedIds, settings.asset) : [];
+  if (unfit.length > 0) return [...unfit, ...differing];
+  const deal = filing?.deal;
   const offer = await readOffer(chain, data, deal);
   const acceptedAssets =
     deal && (readAcceptedGap(deal) * 10n ** BigInt(offer.currency.decimalCount)) / amountOf(deal, "1");
-  return markAsChains(judgeDebt(offer, acceptedAssets));
+  return [
+    ...differing,
+    ...(deal ? await judgeLetting(chain, deal, listedIds) : []),
+    ...markAsChains(judgeDebt(offer, acceptedAssets)),
+  ];
+}
+
+/** Stops a creation whose sponsor, borrower or lessee is in default elsewhere. */
+export async function listCreationStops(chain: Chain, data: string) {
+  const { settings, listings, borrower } = decodeCreation(data);
+  const { leases } = chain.contracts;
+  const lessees = await readInPages(listings, async ({ lotId }) => {
+    const leaseId = await leases.leaseOf(lotId);
+    return leaseId === 0n ? [] : [(await leases.lease(leaseId)).terms.lessee];
+  });
+  return await listDefaultStops(chain, [settings.sponsor, ...(borrower ? [borrower] : []), ...lessees.flat()]);
 }
 
 /** Says that refusals rest on the chain, because the check of the deal file may have passed. */

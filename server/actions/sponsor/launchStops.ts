@@ -7,15 +7,21 @@ import { hintedEvents } from "../../protocol/searches.ts";
 import { isTestMoney } from "../../protocol/testMoney.ts";
 import type { ActionContext } from "../action.ts";
 import { stopping } from "../risks.ts";
+import { listCreationStops } from "./creationChecks.ts";
 
 // A facility takes real money only where the roles are handed over and every oracle has its bond.
 
 type Chain = Pick<ActionContext, "contracts" | "deployment" | "provider">;
 
-export const LAUNCH_LOSSES = ["noHandover", "unbondedOracles"] as const;
+export const LAUNCH_LOSSES = ["noHandover", "unbondedOracles", "inDefault"] as const;
 
-/** What stops a call that creates a facility. Its own token counts too, because a pilot can list a real one. */
+/** What stops a call that creates a facility. */
 export async function listLaunchStops(chain: Chain, creation: string) {
+  return [...(await listPlatformStops(chain, creation)), ...(await listCreationStops(chain, creation))];
+}
+
+/** The facility's own token counts too, because a pilot can list a real one. */
+async function listPlatformStops(chain: Chain, creation: string) {
   const { contracts, deployment, provider } = chain;
   if (isLocalChain(deployment.chainId)) return [];
   const { asset } = INTERFACES.facilities.parseTransaction({ data: creation })!.args[0] as SettingsStructOutput;

@@ -2,7 +2,7 @@ import type { Deal } from "../../model/dealFile.ts";
 import { later, paymentAtOf } from "../../model/dealTerms.ts";
 import { lettingOf } from "../../model/financing/advance.ts";
 import { stepsIn } from "../../protocol/leasing/rentSteps.ts";
-import { demand } from "../../protocol/refusal.ts";
+import { Refusal } from "../../protocol/refusal.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
 import { BPS } from "../../protocol/units.ts";
 import type { ActionContext } from "../action.ts";
@@ -13,15 +13,18 @@ import { unitOf } from "../stablecoin/wallet.ts";
 type Chain = Pick<ActionContext, "contracts" | "deployment">;
 
 /** Refuses a live lease that the deal's own rules would refuse at the draw. */
-export async function demandSuitableLots(chain: Chain, deal: Deal, lotIds: readonly bigint[]): Promise<void> {
+export async function judgeLetting(chain: Chain, deal: Deal, lotIds: readonly bigint[]): Promise<Refusal[]> {
   for (const lotId of lotIds) {
     const lot = await chain.contracts.registry.lot(lotId);
     const rule = await brokenRuleOf(chain, deal, lotId, lot);
-    demand(rule === undefined, "Config_Letting", {
-      en: `The lease of lot ${lotId} breaks the deal's letting.${rule!}, so the facility could not draw on the lot. Loosen that rule in the deal file; 0 turns it off.`,
-      ja: `ロット${lotId}のリースは案件のletting.${rule!}に反するため、このロットでは引き出せません。案件ファイルでこの規則を緩めてください（0で無効になります）。`,
+    if (rule === undefined) continue;
+    const refusal = new Refusal("Config_Letting", {
+      en: `The lease of lot ${lotId} breaks the deal's letting.${rule}, so the facility could not draw on the lot. Loosen that rule in the deal file; 0 turns it off.`,
+      ja: `ロット${lotId}のリースは案件のletting.${rule}に反するため、このロットでは引き出せません。案件ファイルでこの規則を緩めてください（0で無効になります）。`,
     });
+    return [refusal];
   }
+  return [];
 }
 
 async function brokenRuleOf(

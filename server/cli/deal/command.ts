@@ -13,13 +13,22 @@ import { describeKnownIssues, findKnownIssues } from "../../model/deal/knownIssu
 import { reviewOf } from "../../model/deal/review.ts";
 import { dealTemplate } from "../../model/deal/template.ts";
 import { faultText } from "../../model/dealFigures.ts";
+import type { Deal } from "../../model/dealFile.ts";
+import type { Accepting } from "../../protocol/losses.ts";
+import { withAccepting } from "../accepting.ts";
+import { accountIn, lotsIn } from "../deploy/flags.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { jsonText, plainLines } from "../printer.ts";
 import { writeCallPrices } from "./callPrices.ts";
+import type { ChainCheck } from "./chainCheck.ts";
 import { readDealJson, selectDraw } from "./dealJson.ts";
 import { reportCommand } from "./report.ts";
 
-interface Flags {
+interface Flags extends Accepting {
+  readonly deployment?: string;
+  readonly rpc?: string;
+  readonly lots?: readonly bigint[];
+  readonly asset?: string;
   readonly template?: boolean;
   readonly schema?: boolean;
   readonly callPrices?: boolean;
@@ -27,9 +36,9 @@ interface Flags {
   readonly json?: boolean;
 }
 
-/** `rackbond deal`: writes and checks deal files. It needs no chain and no key. */
+/** `rackbond deal`: writes and checks deal files. It needs no key, and reads a chain only if it is given one. */
 export function dealCommand(): Command {
-  return new Command("deal")
+  return withAccepting(new Command("deal"), "inDefault")
     .description(DESCRIPTIONS.deal)
     .argument("[file]", "the file to check or to write; a template or schema without one is printed")
     .addOption(new Option("--template", "write a simple deal to start from").conflicts(["schema", "check"]))
@@ -49,9 +58,21 @@ export function dealCommand(): Command {
       "--check",
       "list all faults of the file, or show the deal as it is understood, run its base case and say why it could not be created (the default)",
     )
+    .addOption(
+      new Option("--deployment <file>", "with --rpc: compare the file with the lots and leases of this deployment").env(
+        "RACKBOND_DEPLOYMENT",
+      ),
+    )
+    .addOption(new Option("--rpc <url>", "JSON-RPC addresses of its chain, comma-separated").env("RACKBOND_RPC_URL"))
+    .option(
+      "--lots <ids>",
+      "lots to compare, comma-separated; default: the attested lots that equal the deal's",
+      lotsIn,
+    )
+    .option("--asset <address>", "the deal's token, if several are listed for its currency", accountIn)
     .option("--json", "print the faults, the notes and the deal with all its defaults as one line of JSON")
     .addCommand(reportCommand())
-    .action((file: string | undefined, flags: Flags) => {
+    .action(async (file: string | undefined, flags: Flags) => {
       const { template = false, schema = false, callPrices = false, draw, json = false } = flags;
       const now = new Date(Date.now());
       if (template) write(file, dealTemplate(dayOf(Date.UTC(now.getUTCFullYear(), now.getUTCMonth() + 2) / 1000)));
@@ -59,7 +80,8 @@ export function dealCommand(): Command {
       else if (file === undefined)
         throw new Failure("Config_Deal", "name a deal file, or write one with: rackbond deal --template deal.json");
       else if (draw !== undefined) write(undefined, selectDraw(file, read(file), draw));
-      else (callPrices ? writeCallPrices : check)(file, json);
+      else if (callPrices) writeCallPrices(file, json);
+      else await check(file, flags);
     });
 }
 
@@ -87,11 +109,32 @@ function read(file: string): unknown {
   }
 }
 
-function check(file: string, isJson: boolean): void {
+/** Compares a deal with its chain. A file with draws has no `deal`. */
+async function compare(deal: Deal | undefined, isRefused: boolean, flags: Flags): Promise<ChainCheck> {
+  const { deployment, rpc, lots } = flags;
+  if (deal !== undefined && !isRefused && deployment !== undefined && rpc !== undefined)
+    return await (await import("./chainCheck.ts")).checkOnChain(deal, { ...flags, deployment, rpc });
+  const remedy = deal === undefined ? "check the file of each draw" : "name a chain with --deployment and --rpc";
+  if (lots !== undefined && !isRefused)
+    throw new Failure(
+      "Config_Lots",
+      `--lots cannot be compared; name one facility's deal file, and a chain with --deployment and --rpc`,
+    );
+  return {
+    lotIds: [],
+    line: `No lot or lease was compared with the file: ${isRefused ? "correct it first" : remedy}.`,
+    refusals: [],
+  };
+}
+
+async function check(file: string, flags: Flags): Promise<void> {
   const json = read(file);
   const drawn = hasDraws(json) ? reviewDraws(json) : undefined;
   const review = drawn ?? reviewOf(json);
-  const { faults, deal, summary, notes, yieldToWorst, issueNotes = {}, refusals = [], acceptedRisks = [] } = review;
+  const { faults, deal, summary, notes, yieldToWorst, issueNotes = {}, acceptedRisks = [] } = review;
+  const ofFile = review.refusals ?? [];
+  const compared = await compare(deal, faults.length + ofFile.length > 0, flags);
+  const refusals = [...ofFile, ...compared.refusals];
   const deals = drawn?.deals ?? (deal ? [deal] : []);
   const warnings = deals.map((one) => staleWarningsOf(one, dayOf(Date.now() / 1000)));
   for (const text of mergeTexts(warnings)) process.stderr.write(`Warning: ${text}\n`);
@@ -105,6 +148,7 @@ function check(file: string, isJson: boolean): void {
         ...summary,
         ...otherNotes.map((note) => `Note: ${note}`),
         ...issueLines,
+        compared.line,
         ...refusals.map(({ en }) => `Refused: ${en}`),
         refusals.length === 0
           ? `${file} has no faults.`
@@ -116,6 +160,7 @@ function check(file: string, isJson: boolean): void {
       ];
   const findings = {
     refusals: refusals.map(({ code, en }) => ({ code, text: en })),
+    comparedLotIds: compared.lotIds.map(String),
     acceptedRisks: acceptedRisks.map(({ en }) => en),
     notes,
     yieldToWorst,
@@ -123,6 +168,6 @@ function check(file: string, isJson: boolean): void {
     deals: drawn?.deals,
     knownIssues,
   };
-  process.stdout.write(isJson ? `${jsonText({ faults, ...(isSound && findings) })}\n` : plainLines(lines));
+  process.stdout.write(flags.json === true ? `${jsonText({ faults, ...(isSound && findings) })}\n` : plainLines(lines));
   if (!isSound || refusals.length > 0) process.exitCode = 1;
 }

@@ -1,25 +1,24 @@
 import { ZeroAddress, id } from "ethers";
 
-import { compareLeaseTimes } from "../../actions/sponsor/leaseTiming.ts";
 import { Failure } from "../../base/failure.ts";
 import { inTurn } from "../../chain/events.ts";
 import { amountIn } from "../../deploy/parameters.ts";
 import { assetsOf } from "../../model/dealFigures.ts";
 import { dollarCostOf, type Deal } from "../../model/dealFile.ts";
-import { sum } from "../../protocol/bigints.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { CAUTION_WORDS, cautionsOf, type Caution } from "../../protocol/financing/cautions.ts";
 import { listableLeaseOf, type Listing } from "../../protocol/financing/listing.ts";
 import { idsUpTo, readInPages } from "../../protocol/pages.ts";
-import { formatAssets } from "../../protocol/units.ts";
 import { facilitySizeWarnings } from "../../wording/facilitySize.ts";
 import type { Governance } from "../govern/authority.ts";
 
 // The part of `rackbond facility` that faces subscribers: what the facility lists, and which protections it lacks.
 
+type Chain = Pick<Governance, "contracts" | "deployment">;
+
 /** The named lots, or else the deal's own, each with its take-or-pay lease. */
 export async function chooseListings(
-  governance: Governance,
+  governance: Chain,
   deal: Deal,
   asset: string,
   namedIds: readonly bigint[] | undefined,
@@ -43,7 +42,8 @@ export async function chooseListings(
  * The attested lots without a lien that have the model, GPUs, cost and country of the deal's. Empty unless there is
  * exactly one for each: a facility cannot draw on a lot that its list leaves out.
  */
-async function lotsOfDeal({ contracts, assetDecimalCount }: Governance, deal: Deal, count: bigint): Promise<bigint[]> {
+async function lotsOfDeal({ contracts, deployment }: Chain, deal: Deal, count: bigint): Promise<bigint[]> {
+  const assetDecimalCount = Number(await contracts.classToken(deployment.addresses.asset).decimals());
   const { registry } = contracts;
   const wanted = deal.lots.map(({ model, gpuCount, cost, country }) =>
     [id(model), gpuCount, amountIn(dollarCostOf(deal, { cost }), assetDecimalCount), country].join(),
@@ -75,13 +75,8 @@ const REMEDIES: Partial<Record<Caution, string>> = {
   NoLtvCovenant: "Set covenants.maxLtvBps in the deal file.",
 };
 
-/** What the facility would lack, and where its listing falls short of the deal. */
-export async function warningsOf(
-  governance: Governance,
-  deal: Deal,
-  asset: string,
-  listings: readonly Listing[],
-): Promise<string[]> {
+/** What the facility would lack. */
+export function warningsOf(deal: Deal, listings: readonly Listing[]): string[] {
   const cautions = cautionsOf({
     isOlder: false,
     needsBonds: true,
@@ -92,30 +87,5 @@ export async function warningsOf(
     hasLtvCovenant: deal.covenants.maxLtvBps > 0,
   });
   const lacks = cautions.map((caution) => `${CAUTION_WORDS[caution].en} ${REMEDIES[caution]!}`);
-  const others = [...(await compareLeaseTimes(governance, deal, listings)), ...facilitySizeWarnings(listings.length)];
-  return [...lacks, ...(await shortfallsOf(governance, deal, asset, listings)), ...others.map(({ en }) => en)];
-}
-
-async function shortfallsOf(
-  governance: Governance,
-  deal: Deal,
-  asset: string,
-  listings: readonly Listing[],
-): Promise<string[]> {
-  const { contracts, assetDecimalCount } = governance;
-  const lots = await inTurn(listings, ({ lotId }) => contracts.registry.lot(lotId));
-  const leased = listings.filter(({ leaseId }) => leaseId !== 0n);
-  const leases = await inTurn(leased, ({ leaseId }) => contracts.leases.lease(leaseId));
-  const text = (assets: bigint) => formatAssets(assets, assetDecimalCount);
-  const costAssets = sum(lots.map((lot) => lot.costAssets));
-  const rentAssets = sum(leases.map(({ terms }) => terms.baseRentAssets));
-  const dealCostAssets = amountIn(sum(deal.lots.map((lot) => dollarCostOf(deal, lot))), assetDecimalCount);
-  const decimalCount = Number(await contracts.classToken(asset).decimals());
-  const dealRentAssets = amountIn(sum(deal.leases.map(({ rent = "0" }) => assetsOf(rent))), decimalCount);
-  return [
-    costAssets < dealCostAssets &&
-      `The listed lots cost ${text(costAssets)}, and the deal's ${text(dealCostAssets)}. No other lot can be drawn on, so name all with --lots.`,
-    rentAssets < dealRentAssets &&
-      `The listed leases pay ${formatAssets(rentAssets, decimalCount)} a month, and the deal's take-or-pay leases ${formatAssets(dealRentAssets, decimalCount)}. A lease that is opened later is subordinate, so open them first.`,
-  ].filter((warning) => warning !== false);
+  return [...lacks, ...facilitySizeWarnings(listings.length).map(({ en }) => en)];
 }

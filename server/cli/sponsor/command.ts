@@ -79,7 +79,7 @@ export function sponsorCommand(): Command {
       (text) => (isApplicationHash(text.toLowerCase()) ? text.toLowerCase() : wholeNumber(text)),
     );
 
-  verb("submit", "submit a deal file to the risk manager and the issuer")
+  withAccepting(verb("submit", "submit a deal file to the risk manager and the issuer"), "inDefault")
     .requiredOption("--deal <file>", "deal file; `rackbond deal` writes and checks one")
     .requiredOption("--lessees <addresses>", "account of each lease's lessee, comma-separated", accountsIn)
     .option("--operator <address>", "account that registers and runs the lots; default: this key", accountIn)
@@ -89,6 +89,11 @@ export function sponsorCommand(): Command {
       accountsIn,
     )
     .option("--asset <address>", "the deal's token, if several are listed for its currency", accountIn)
+    .option(
+      "--lots <ids>",
+      "compare the file with these lots now, one for each of its lots; default: when they are named",
+      lotsIn,
+    )
     .option("--contracts <files...>", "legal contract of each lease, or the word none; only its hash is sent")
     .option(...DOCUMENTS_OPTION)
     .action(sending(submission));
@@ -177,6 +182,7 @@ async function submission(context: KeyContext, flags: Flags): Promise<Plan> {
     context,
     { deal: withDocuments(JSON.stringify(readJsonFile(flags.deal), null, 2), files), operator, lessees, payees },
     flags.asset,
+    flags.lots,
   );
 }
 
