@@ -3,6 +3,7 @@ import { readTable, unusedTitles } from "../protocol/files/table.ts";
 import { FileFault } from "../protocol/files/text.ts";
 import { RowDescriber, type Description } from "../protocol/hardware/describedRows.ts";
 import { isOtherModel } from "../protocol/hardware/modelNames.ts";
+import type { Stop } from "../protocol/losses.ts";
 import { isSharedSerial, isUuid, nameInRow, type BoardNames } from "../protocol/telemetry/boardNames.ts";
 import { MAX_LOT_DEVICES, type NamedDevice } from "../protocol/telemetry/identityTree.ts";
 
@@ -190,8 +191,22 @@ export interface SeenCost {
   readonly invoicesHash: Hex;
 }
 
-/** The evidence of an inventory, whose hash goes on-chain: the state of the lot, then a line for each board seen. */
-export function inventoryEvidence(lotId: bigint, seen: Seen, boards: readonly SeenBoard[], cost?: SeenCost): string {
+/** The part of an evidence file's first line that says what was attested in spite of a refusal. */
+export function recordAccepted(stops: readonly Stop[]): { accepted?: Stop[] } {
+  return stops.length === 0 ? {} : { accepted: stops.map(({ loss, en }) => ({ loss, en })) };
+}
+
+/**
+ * The evidence of an inventory, whose hash goes on-chain: the state of the lot and the losses that the auditor accepted,
+ * then a line for each board seen.
+ */
+export function inventoryEvidence(
+  lotId: bigint,
+  seen: Seen,
+  boards: readonly SeenBoard[],
+  cost?: SeenCost,
+  accepted: readonly Stop[] = [],
+): string {
   const header = {
     version: 1,
     kind: "inventory",
@@ -205,6 +220,7 @@ export function inventoryEvidence(lotId: bigint, seen: Seen, boards: readonly Se
       invoicedAssets: String(cost.invoicedAssets),
       invoicesHash: cost.invoicesHash,
     },
+    ...recordAccepted(accepted),
   };
   return [header, ...boards.map(({ names }) => ({ names }))].map((line) => `${JSON.stringify(line)}\n`).join("");
 }

@@ -5,10 +5,9 @@ import { isLocalChain } from "../../protocol/localChain.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { searchedEvents } from "../../protocol/searches.ts";
 import { MAX_REPORTED_LOTS, RETIRED_SEC } from "../../protocol/telemetry/lotList.ts";
-import { chainTimeAt, type ActionContext, type Call } from "../action.ts";
+import { chainTimeAt, type ActionContext } from "../action.ts";
 import { counted } from "../../protocol/plural.ts";
 import type { Text } from "../figures.ts";
-import { decodeAttesting } from "./attestingCall.ts";
 
 // Each hourly report names all lots of the deployment, from their first attestation of level 1 until 32 days after their
 // retirement. A lot for which the reports have no room waits, and is not metered. No office can take a lot out again.
@@ -44,12 +43,6 @@ export async function demandReportRoom(chain: Chain, wantedIds: readonly bigint[
       ja: `毎時のレポートのロット数は${lotCount}件になります（送信待ちの証明を除く）。公開ネットワークでは、${MAX_REPORTED_LOTS}件を超える新しいロットは証明できません。ロットを大きくまとめ、使っていないロットを除却するようGPU事業者に依頼してください。`,
     },
   ];
-}
-
-/** The lot to which a call gives level 1. */
-export function inventoriedBy(chain: Chain, call: Call): bigint | undefined {
-  const attesting = decodeAttesting(chain, call);
-  return attesting?.firstLevel === INVENTORY_LEVEL ? attesting.lotId : undefined;
 }
 
 /** The lots that have a place in the reports. The newest report would lack those that were attested since its hour. */

@@ -32,16 +32,6 @@ const FIELDS = {
 
 type StatedField = keyof typeof FIELDS;
 
-const NO_INVOICES = {
-  en: "No invoices were compared, so this attestation says nothing about the lot's cost. Lenders advance money on that cost.",
-  ja: "請求書と照合していないため、この証明は取得原価を確認していません。融資額は取得原価に基づいて決まります。",
-};
-
-const BY_ATTESTATION_ID = {
-  en: "This lot registered GPUs by their attestation ids. A list of serials and UUIDs does not find them here, so the same GPUs could later be attested in another lot. Unless the lot is pledged already, do not attest it: ask the operator to register the GPUs by UUID.",
-  ja: "このロットはGPUを構成証明ID（ueid）で登録しています。シリアル番号とUUIDの棚卸表では検出できないため、同じGPUが後で別のロットでも証明されるおそれがあります。担保提供済みでなければ証明せず、UUIDで登録し直すようGPU事業者に依頼してください。",
-};
-
 const SENT_LATER = {
   en: "These GPUs were compared only with lots that are attested now. Have this attestation executed before you prepare another one, or the same GPUs could be attested in two lots.",
   ja: "これらのGPUは、現時点で証明済みのロットとのみ比較しています。同じGPUが2つのロットで証明されないよう、この証明を実行してから次の証明を準備してください。",
@@ -110,9 +100,7 @@ export async function compareRegistration(
 
   const isChecked: Partial<Record<StatedField, boolean>> = {
     identityRoot: hasEachGpu,
-    gpuNames:
-      rows.length > 0 &&
-      rows.every(({ names }) => names.some(isUuid) && names.some((name) => !isUuid(name) && !isUeid(name))),
+    gpuNames: rows.length > 0 && rows.every(({ names }) => hasBothNames(names)),
     gpuCount: boards !== undefined,
     modelName: rows.length > 0 && models.every((model) => model !== undefined && isSameModel(model, lot.modelName)),
     costAssets: hasInvoices,
@@ -124,13 +112,16 @@ export async function compareRegistration(
     effects: await describeRegistration(chain, lot),
     warnings: [
       ...[...differences.values()].map((text) => renewalText(text, holder)),
-      ...(boards?.some(({ name }) => isUeid(name)) === true ? [BY_ATTESTATION_ID] : []),
       uncheckedText(lotId, unchecked),
-      ...(hasInvoices ? [] : [NO_INVOICES]),
       ...(isSentLater ? [SENT_LATER] : []),
     ],
     registration: { ...lot, differing: [...differences.keys()], unchecked },
   };
+}
+
+/** Whether a GPU's names include its UUID and its serial. */
+export function hasBothNames(names: readonly string[]): boolean {
+  return names.some(isUuid) && names.some((name) => !isUuid(name) && !isUeid(name));
 }
 
 function renewalText(difference: Text, holder: string): Text {

@@ -23,10 +23,6 @@ const KIND_WORDS = { uuid: { en: "UUID", ja: "UUID" }, serial: { en: "serial num
 const WORDS = {
   reporting: { en: "GPUs that keep reporting", ja: "報告を続けるGPU" },
   unknown: { en: "unknown", ja: "不明" },
-  uncompared: {
-    en: "The lot's registered list was not found, so the GPUs are registered in the order of the file. Every host in which a GPU gets another row stops reporting until the lot is attested and its agent has the new list. To compare the lists, name the folder with --publish, or an oracle with --oracles.",
-    ja: "ロットの登録済み一覧が見つからないため、GPUはファイルの順序で登録されます。行が変わるGPUのあるホストは、ロットが証明され、エージェントに新しい一覧が渡るまで報告が止まります。比較するには、--publishでフォルダーを、または--oraclesでオラクルを指定してください。",
-  },
   kept: {
     en: "Unchanged GPUs keep reporting for 14 days. Have the lot attested again by then.",
     ja: "変更のないGPUは14日間報告を続けます。それまでにロットの証明を受け直してください。",
@@ -154,7 +150,7 @@ export async function previewRepair(
   if (before === undefined)
     return {
       effects: [{ label: WORDS.reporting, after: WORDS.unknown, tone: "warn" }],
-      warnings: [WORDS.uncompared, deadline, WORDS.agents],
+      warnings: [deadline, WORDS.agents],
     };
   const { name: model } = await registry.models((await registry.lot(lotId)).modelId);
   const { added, moved, relisted, leaving, reportingCount, stoppedCount, riskedCount } = compareLists(before, after);

@@ -2,12 +2,15 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import type { Command } from "commander";
 
+import { verdictOf } from "../../actions/risks.ts";
 import { toldToEnd } from "../../base/closing.ts";
 import { Failure, messageOf } from "../../base/failure.ts";
 import { NVIDIA_ROOT } from "../../attestation/gpuEvidence.ts";
 import { evidenceMadeAt, expiryOf } from "../../audit/attestation.ts";
+import { recordAccepted } from "../../audit/inventory.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { keccakText } from "../../protocol/keccak.ts";
+import { demandAccepted } from "../../protocol/losses.ts";
 import { boardLine, namesOf } from "../../protocol/telemetry/boardNames.ts";
 import { canonicalDeviceName } from "../../protocol/telemetry/identity.ts";
 import { keepEvidence } from "./evidenceFile.ts";
@@ -18,6 +21,7 @@ import {
   callOf,
   openLotChain,
   sendAttestation,
+  throwInWords,
   tryAttestation,
   type LotChain,
 } from "./lotChain.ts";
@@ -33,12 +37,8 @@ import { runSaving } from "../verb.ts";
 
 const HOUR_MS = 3_600_000;
 const DAY_SEC = 86_400n;
-const ROOM_UNKNOWN =
-  "It is unknown whether the hourly reports have room for this lot. Before you send its first attestation, repeat this command with --deployment and --rpc-url.";
 const UNSEEN =
   "With --with-inventory you also vouch that you saw these GPUs under the listed names. The vendor's evidence shows neither a serial nor a UUID, so under false names the same GPUs could get level 1 in another lot. If you have not seen them, leave the flag out and use rackbond auditor inventory.";
-const REGISTRATION_UNKNOWN =
-  "Nothing that the operator registered was checked: neither the lot's list and number of GPUs, nor its model, cost, age or site. Before you send this attestation, repeat this command with --deployment and --rpc-url.";
 
 /**
  * `rackbond attest`: checks the vendor's attestation of a lot's devices, stores it as evidence, and attests the lot in
@@ -96,9 +96,7 @@ async function attest(command: Command, chain: LotChain | undefined, rootFingerp
   const options = command.opts<AttestOptions>();
   const { out, withInventory, tokens } = options;
   const lotId = lotIdOf(options);
-  if (withInventory)
-    for (const warning of [UNSEEN, ...((await chain?.demandRoom()) ?? [ROOM_UNKNOWN])])
-      process.stderr.write(`Warning: ${warning}\n`);
+  if (withInventory) process.stderr.write(`Warning: ${UNSEEN}\n`);
   const boards = await readBoards(options.identities);
   let nowAt = BigInt(Math.floor(Date.now() / 1000));
   let gathered: Gathered;
@@ -117,8 +115,13 @@ async function attest(command: Command, chain: LotChain | undefined, rootFingerp
   const madeAt = evidenceMadeAt(devices, attested, others);
   const validDays = validDaysOf(options);
   const expiresAt = expiryOf(madeAt, validDays, nowAt);
-  const { seen, lacksList = false } = (chain && (await requireRegistered(options, chain, devices, attested))) ?? {};
-  const vouching = await chain?.compare(devices);
+  const passed = chain && (await requireRegistered(options, chain, devices, attested));
+  const { stops, asks } = verdictOf(passed ?? {});
+  try {
+    demandAccepted(options, stops);
+  } catch (error) {
+    throwInWords(error);
+  }
 
   if (options.every !== undefined && chain !== undefined) {
     const untilAt = await attestedUntil(chain, withInventory, lotId);
@@ -131,10 +134,10 @@ async function attest(command: Command, chain: LotChain | undefined, rootFingerp
     }
   }
 
-  const notes = vouching === undefined ? [`Warning: ${REGISTRATION_UNKNOWN}`] : planLines({ ...vouching, steps: [] });
+  const notes = passed === undefined ? [] : planLines({ ...passed, steps: [] });
   process.stderr.write(plainLines(notes));
   const isSendingOnce = chain?.hasKey === true && !options.dryRun && options.every === undefined;
-  if (isSendingOnce && lacksList && isAtTerminal()) await demandConsent();
+  if (isSendingOnce && asks && isAtTerminal()) await demandConsent();
 
   const text = evidenceText(gathered, {
     version: "1",
@@ -143,10 +146,12 @@ async function attest(command: Command, chain: LotChain | undefined, rootFingerp
     madeAt: String(madeAt),
     validDays: String(validDays),
     expiresAt: String(expiresAt),
+    ...recordAccepted(stops),
   });
   const evidenceHash = keccakText(text);
   const file = await keepEvidence(out, evidenceHash, text);
   const attestation = [lotId, VENDOR_LEVEL, expiresAt, evidenceHash] as const;
+  const seen = passed?.seen;
   const { verb, data } = callOf(withInventory, attestation, seen);
   let txHash: string | null = null;
   if (chain?.hasKey === true && options.dryRun) await tryAttestation(chain, data);
@@ -158,14 +163,17 @@ async function attest(command: Command, chain: LotChain | undefined, rootFingerp
     expiresAt: String(expiresAt),
     evidenceHash,
     file,
-    verb,
-    data,
+    // Only a call that has passed the gate is handed out.
+    ...(passed === undefined ? { verb: null, data: null } : { verb, data }),
     notChecked: notChecked ?? null,
-    registration: vouching?.registration ?? null,
+    registration: passed?.registration ?? null,
     txHash,
   };
   const sent = txHash === null ? "nothing was sent" : `sent in ${txHash}`;
-  const summary = `lot ${lotId}: ${devices.length} GPUs attested until ${expiresAt}, evidence ${evidenceHash}; ${verb}: ${sent}`;
+  const summary =
+    passed === undefined
+      ? `the vendor's evidence of ${devices.length} GPUs is valid; nothing was sent. To compare it with lot ${lotId} and attest that, add --deployment and --rpc-url`
+      : `lot ${lotId}: ${devices.length} GPUs attested until ${expiresAt}, evidence ${evidenceHash}; ${verb}: ${sent}`;
   if (notChecked !== undefined) process.stderr.write(`${notChecked}\n`);
   if (options.as !== undefined) {
     const en = `Attest ${devices.length} GPUs of lot ${lotId} until ${utcText(String(expiresAt))}, with the evidence in ${file}`;
@@ -180,7 +188,7 @@ async function attest(command: Command, chain: LotChain | undefined, rootFingerp
 /** The evidence file. Its first line says what it is, and has what its expiry is computed from. */
 function evidenceText(
   { devices, attested, about, lines }: Gathered,
-  { version, ...times }: Readonly<Record<string, string>>,
+  { version, ...times }: Readonly<Record<string, unknown>>,
 ): string {
   const byUeid = new Map(attested.map((device) => [canonicalDeviceName(device.ueid), device]));
   const boardKeys = devices.flatMap(

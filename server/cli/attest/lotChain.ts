@@ -1,7 +1,6 @@
 import type { Block } from "ethers";
 
-import { demandReportRoom } from "../../actions/auditor/reportRoom.ts";
-import { compareRegistration, type Vouching } from "../../actions/auditor/vouching.ts";
+import type { RegistryChain } from "../../actions/auditor/registration.ts";
 import { nodeKeys } from "../../audit/lotRecord.ts";
 import { feeRulesOf } from "../../chain/fees.ts";
 import { connectFirst } from "../../chain/provider.ts";
@@ -11,10 +10,9 @@ import { ReplacingSigner } from "../replacingSigner.ts";
 import { deriveKeyRules, openSigner } from "../../keys/signer.ts";
 import type { Seen } from "../../audit/inventory.ts";
 import type { Hex } from "../../protocol/bytes.ts";
-import { INTERFACES, answerOr, answerOrRefusal, contractsAt, send, type Contracts } from "../../protocol/contracts.ts";
+import { INTERFACES, answerOr, answerOrRefusal, contractsAt, send } from "../../protocol/contracts.ts";
 import { parseDeployment } from "../../protocol/deployment.ts";
 import { Refusal } from "../../protocol/refusal.ts";
-import type { NamedDevice } from "../../protocol/telemetry/identityTree.ts";
 import type { NodePoint } from "../../protocol/telemetry/nodePoint.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { settings } from "../gasKey.ts";
@@ -27,10 +25,7 @@ export const VENDOR_LEVEL = 2;
 const DEPLOYMENT_LIMIT_BYTES = 8 << 20;
 
 /** The chain with the lot that is attested. */
-export interface LotChain {
-  readonly contracts: Contracts;
-  /** Where searches for events begin; by default at the first block. */
-  readonly startBlock?: number;
+export interface LotChain extends RegistryChain {
   /** Whether there is a key that can send the attestation. */
   readonly hasKey: boolean;
   /** How often the lot has changed; undefined if the registry does not count it. */
@@ -45,10 +40,6 @@ export interface LotChain {
   blockAt(blockNumber: bigint): Promise<Block | null>;
   /** The hash of the evidence by which the lot has level 2 now; zero if there is none. */
   evidenceHash(): Promise<Hex>;
-  /** Refuses level 1 if the reports have no room for the lot. Returns warnings if little is left. */
-  demandRoom(): Promise<string[]>;
-  /** Compares the lot's registration with its list, for each GPU of which the vendor has given evidence. */
-  compare(boards: readonly NamedDevice[]): Promise<Vouching>;
   close(): Promise<void>;
 }
 
@@ -86,12 +77,11 @@ export async function openLotChain(options: AttestOptions): Promise<LotChain | u
     );
     // Read before anything is checked: if something changes after this, the registry refuses the attestation.
     const changeCount = await answerOr(contracts.registry.changeCount(lotIdOf(options)), undefined);
-    const [chain, lotId] = [{ deployment, provider, contracts }, lotIdOf(options)];
+    const chain = { deployment, provider, contracts };
     const points = await nodeKeys(chain);
     const newest = await provider.getBlock("latest");
     return {
-      contracts,
-      startBlock: deployment.startBlock,
+      ...chain,
       hasKey: signer !== undefined,
       changeCount,
       domain: readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry),
@@ -104,11 +94,6 @@ export async function openLotChain(options: AttestOptions): Promise<LotChain | u
         if (point === undefined) throw new Refusal("Directory_UnknownNode", { lotId: options.lot, nodeId });
         return point;
       },
-      demandRoom: async () => (await demandReportRoom(chain, [lotId]).catch(throwInWords)).map(({ en }) => en),
-      compare: (boards) =>
-        compareRegistration(chain, lotId, { boards, hasEachGpu: true, isSentLater: as !== undefined }).catch(
-          throwInWords,
-        ),
       close,
     };
   } catch (error) {
@@ -124,8 +109,7 @@ export function throwInWords(error: unknown): never {
 }
 
 /**
- * The call, for those who send it by other means. Without a chain, or if the registry counts no changes, it is the
- * variant without `Seen`.
+ * The call, for those who send it by other means. If the registry counts no changes, it is the variant without `Seen`.
  */
 export function callOf(
   withInventory: boolean,

@@ -1,14 +1,17 @@
 import { Command, Option } from "commander";
 
+import { ATTESTING_LOSSES } from "../../actions/auditor/gate.ts";
 import { Failure } from "../../base/failure.ts";
 import { MAX_VALID_DAYS, VALID_DAYS } from "../../audit/attestation.ts";
+import type { Accepting } from "../../protocol/losses.ts";
 import { typedTime } from "../../wording/typedTime.ts";
+import { withAccepting } from "../accepting.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { withListSources, type ListSources } from "../deviceLists.ts";
 import { withKeyless, type KeylessOptions } from "../multisig/flags.ts";
 
 /** What `rackbond attest` was given. */
-export interface AttestOptions extends KeylessOptions, ListSources {
+export interface AttestOptions extends KeylessOptions, ListSources, Accepting {
   readonly lot: string;
   readonly identities: string;
   readonly tokens?: readonly string[];
@@ -103,7 +106,7 @@ export function attestOptions(): Command {
     )
     .option("--dry-run", "check and store the evidence and, with a key, ask the registry; but send nothing", false)
     .option("--json", "print the result as JSON", false);
-  return withListSources(command);
+  return withAccepting(withListSources(command), ...ATTESTING_LOSSES);
 }
 
 export function lotIdOf({ lot }: AttestOptions): bigint {

@@ -1,15 +1,16 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 
-import { compareLot } from "../../actions/duplicates/check.ts";
-import { demandTakenKnown, findFinanced } from "../../actions/duplicates/taken.ts";
+import { guardAttestation, type Passed } from "../../actions/auditor/gate.ts";
+import { findFinanced } from "../../actions/duplicates/taken.ts";
 import { requireModel, type AttestedDevice } from "../../audit/attestation.ts";
-import type { Seen } from "../../audit/inventory.ts";
+import { INVENTORY_LEVEL, type Seen } from "../../audit/inventory.ts";
 import { isHolding, isInUse } from "../../audit/listings.ts";
 import { Failure } from "../../base/failure.ts";
 import { ZERO_BYTES32, type Hex } from "../../protocol/bytes.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { keccakText } from "../../protocol/keccak.ts";
+import { isLocalChain } from "../../protocol/localChain.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
 import { namesOf, parseBoards, type Board } from "../../protocol/telemetry/boardNames.ts";
 import { nodeKeyHash } from "../../protocol/telemetry/identity.ts";
@@ -21,14 +22,14 @@ import type { AttestOptions } from "./options.ts";
 
 /**
  * Compares the boards with the registry: they are those of the lot, of its model, and in no other lot. Returns the state
- * of the lot for which this is so, and whether the list of an attested lot was missing from the comparison.
+ * of the lot for which this is so, and what the gate has found.
  */
 export async function requireRegistered(
   options: AttestOptions,
   chain: LotChain,
   devices: readonly Board[],
   attested: readonly AttestedDevice[],
-): Promise<{ readonly seen: Seen | undefined; readonly lacksList: boolean }> {
+): Promise<Passed & { readonly seen: Seen | undefined }> {
   const { lot, chip } = options;
   const { registry } = chain.contracts;
   const keyHashOf = (nodeId: bigint) => {
@@ -39,21 +40,18 @@ export async function requireRegistered(
   const { identityRoot: registered, siteId, modelId } = await registry.lot(BigInt(lot));
   demand(identityRoot === registered, "Directory_WrongRoot", { lotId: lot, identityRoot, registered });
   requireModel(attested, (await registry.models(modelId)).name, chip);
-  const lacksList = await requireAlone(options, chain, { devices, attested }, keyHashOf);
+  const passed = await requireAlone(options, chain, { devices, attested }, keyHashOf);
   const { changeCount } = chain;
-  return { seen: changeCount === undefined ? undefined : { identityRoot, siteId, changeCount }, lacksList };
+  return { ...passed, seen: changeCount === undefined ? undefined : { identityRoot, siteId, changeCount } };
 }
 
-/**
- * Compares the boards with the published lists of other lots, and with this auditor's evidence for them. Returns whether
- * the list of an attested lot was missing.
- */
+/** Takes the attestation through the gate, and compares the boards with this auditor's evidence for other lots. */
 async function requireAlone(
   options: AttestOptions,
-  { contracts, startBlock = 0 }: LotChain,
+  { contracts, deployment, provider }: LotChain,
   { devices, attested }: { readonly devices: readonly Board[]; readonly attested: readonly AttestedDevice[] },
   keyHashOf: (nodeId: bigint) => Hex,
-): Promise<boolean> {
+): Promise<Passed> {
   const { lot, files: sources, allowPrivate, out, api, oracles, publish } = options;
   const [{ registry }, lotId] = [contracts, BigInt(lot)];
   const published = await fileSources({ sources, isPrivateAllowed: allowPrivate });
@@ -71,9 +69,16 @@ async function requireAlone(
     reasons.set(root, boards);
     return await further?.(root, (named) => namedIdentityRoot(named, keyHashOf) === root);
   };
-  const chain = { contracts, provider: registry.runner!.provider!, deployment: { startBlock }, boardsOf };
-  const check = { lotId, purpose: "attest", boards: devices, withClaims: true } as const;
-  const { warnings, others, unknown, hadEvidence, isBound } = await compareLot(chain, check).catch(throwInWords);
+  const chain = { contracts, provider, deployment, boardsOf };
+  const passed = await guardAttestation(chain, {
+    lotId,
+    firstLevel: options.withInventory ? INVENTORY_LEVEL : VENDOR_LEVEL,
+    boards: devices,
+    hasEachGpu: true,
+    isSentLater: options.as !== undefined,
+    withClaims: true,
+  }).catch(throwInWords);
+  const { others = [], unknown = [], hadEvidence = true, isBound = false } = passed.comparison ?? {};
 
   // Only the evidence shows a board that another lot registered under an unrelated name. A swap does not free
   // the boards of a facility, so the evidence for its former lists counts too.
@@ -98,16 +103,20 @@ async function requireAlone(
         throw new Refusal("Attestation_OtherLot", { ueid, boardKey, lotId: other });
   }
 
-  // A withheld list must not stop the renewals and repairs of level 2. A lot's first evidence waits for it.
+  // A lot's first evidence also waits for a list whose evidence has lapsed.
   const unseen = unknown.find((one) => one.lotId !== lotId && one.wasAttested && isHolding(one));
   if (unseen !== undefined && ((sources.length === 0 && further === undefined) || !hadEvidence))
     throw reasons.get(unseen.root)!;
-  if (options.withInventory) await demandTakenKnown(chain, lotId, unknown);
-  // Level 1 for a list that other auditors cannot read would stop their lots. They read the portal, if there is one.
+  // Level 1 for a list that other auditors cannot read would stop their lots. They read the portal.
   // A list that is attested or bound stops them already, so its renewal does not wait for the portal.
   if (options.withInventory && !isBound && (await registry.evidenceClass(lotId)) === 0n) {
     const root = namedIdentityRoot(devices, keyHashOf);
     const isOwn = (named: readonly NamedDevice[]) => namedIdentityRoot(named, keyHashOf) === root;
+    if (!api && !isLocalChain(deployment.chainId))
+      throw new Failure(
+        "Config_Missing",
+        "--with-inventory needs the portal, which must have the lot's list; name it with --api",
+      );
     const isPublished = api
       ? (await deviceLists({ api }, { readsFolder: false })(root, isOwn)) !== undefined
       : (sources.length === 0 && further === undefined) || (await boardsOf(root)) !== undefined;
@@ -117,8 +126,7 @@ async function requireAlone(
         `the GPUs of lot ${lotId} are not published at ${api ? "this API" : "any source that you named"}; check that it answers, and ask the lot's operator to run: rackbond operator publish`,
       );
   }
-  for (const { en } of warnings) process.stderr.write(`Warning: ${en}\n`);
-  return unknown.some((one) => one.mayHaveEvidence);
+  return passed;
 }
 
 /** Refuses boards of another lot that have a name of an own one. */

@@ -15,12 +15,14 @@ import { fileSources } from "../../store/fileSources.ts";
 import { startAudit, type AuditOptions, type AuditTotals } from "../../audit/audit.ts";
 import { telemetryHistory, type Difference, type FiledEpoch } from "../../audit/auditHistory.ts";
 import { parseDeployment, type Deployment } from "../../protocol/deployment.ts";
+import { isAccepted, nameFlag, type Accepting } from "../../protocol/losses.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import type { ContractEvent, RegisteredNode } from "../../audit/registryHistory.ts";
 import { structOf } from "../../protocol/typed.ts";
 import { formatAssets, parseU64 } from "../../protocol/units.ts";
 import { INCOME_CATEGORIES } from "../../protocol/leasing/incomeCategories.ts";
 import { readViewingKeys } from "../../keys/viewingKeys.ts";
+import { withAccepting } from "../accepting.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { portalOracles } from "../portalOracles.ts";
 import { portalOf } from "../portalDefault.ts";
@@ -28,13 +30,14 @@ import { startRecomputing } from "./recomputing.ts";
 import {
   compareRecords,
   describeExtent,
+  describeUnchecked,
   fetchRecord,
   recordLines,
   writingRecord,
   type RecordResult,
   type Table,
 } from "./record.ts";
-import { disputeLines, sealedLines, writingOpened } from "./sealed.ts";
+import { describeUnopened, disputeLines, sealedLines, writingOpened } from "./sealed.ts";
 
 /** The parameters of an audit. */
 export interface AuditRequest extends Pick<AuditOptions, "viewingKeys" | "onOpened"> {
@@ -69,6 +72,8 @@ export interface AuditResult extends AuditTotals {
   readonly income: (IncomeTotals & { readonly decimalCount: number }) | undefined;
   /** With viewing keys: the scopes of those that covered no sealed reading. */
   readonly unusedKeys?: readonly string[];
+  /** What could not be checked of the lots that a viewing key or the record names. */
+  readonly unchecked: readonly string[];
   /** If a record was asked for; null if differences kept it from being made. */
   readonly record?: RecordResult | null;
   readonly byteCount: number;
@@ -187,6 +192,7 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
     ...counts,
     ...auditor.totals,
     ...(request.viewingKeys && { unusedKeys: [...auditor.unusedKeys] }),
+    unchecked: [...describeUnopened(auditor.unopenedCounts), ...describeUnchecked(record)],
     income,
     ...(request.record && { record }),
     firstEpoch: audited[0]?.epoch,
@@ -196,7 +202,7 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
   };
 }
 
-interface AuditFlags {
+interface AuditFlags extends Accepting {
   deployment: string;
   rpc: string;
   files?: string[];
@@ -216,7 +222,7 @@ const LISTED_COUNT = 100;
 const PROGRESS_MS = 1_000;
 
 export function auditCommand(): Command {
-  return new Command("audit")
+  return withAccepting(new Command("audit"), "partial")
     .description(DESCRIPTIONS.audit)
     .addOption(new Option("--deployment <file>", "deployment file").env("RACKBOND_DEPLOYMENT").makeOptionMandatory())
     .addOption(
@@ -292,7 +298,12 @@ export function auditCommand(): Command {
               });
             });
       process.stdout.write(`${given.json === true ? jsonOf(result) : resultText(result)}\n`);
-      if (result.differences.length > 0) process.exitCode = 1;
+      const isPartial = result.unchecked.length > 0 && !isAccepted(given, "partial");
+      if (isPartial)
+        process.stderr.write(
+          `The audit is incomplete. If you mean to check only a part, add ${nameFlag("partial")}.\n`,
+        );
+      if (result.differences.length > 0 || isPartial) process.exitCode = 1;
     });
 }
 
@@ -385,6 +396,7 @@ function resultText(result: AuditResult): string {
     ...sealedLines(result, result.unusedKeys),
     ...recordLines(result.record),
     ...incomeLines(result.income),
+    ...result.unchecked.map((text) => `not checked: ${text}`),
     `${range}: ${reportCount} reports, ${skipCount} skips, ${result.rolledBackCount} rolled back, ` +
       `${result.readingCount} readings, ${result.deviceHourCount} GPU-hours, ` +
       `${result.recordedCount} recorded meters; ${took}: ${outcome}`,

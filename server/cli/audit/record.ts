@@ -167,10 +167,21 @@ export function recordLines(result: RecordResult | null | undefined): string[] {
     served === null
       ? "it was compared with no server's record; for that, give --api a portal that has one"
       : `it was compared with the hours that the server's record has (${describe(served)})`,
+  ].filter((line) => line !== false);
+}
+
+/** The parts of a record in which downtime could be hidden, or moved to other GPUs. */
+export function describeUnchecked(result: RecordResult | null): string[] {
+  if (result === null) return [];
+  const { unknownHourCount, unlistedHourCount = 0, served } = result;
+  return [
+    unknownHourCount > 0 && `${unknownHourCount} hours of the service record, whose list no source has`,
     (served?.unknownHourCount ?? 0) > 0 &&
-      "because of its unknown hours, the server's hosts and replacements were not compared",
+      `${served!.unknownHourCount} hours that the server calls unknown, and so its hosts and replacements`,
+    (served?.unlistedHourCount ?? 0) > unlistedHourCount &&
+      `${served!.unlistedHourCount! - unlistedHourCount} hours that the server counts by another list than their own`,
     (served?.olderMonthCount ?? 0) > 0 &&
-      "because it has months of version 0.9.0, the server's outages, waits, hosts and absences were not compared",
+      "the server's outages, waits, hosts and absences, because it has months of version 0.9.0",
   ].filter((line) => line !== false);
 }
 

@@ -54,6 +54,14 @@ export function sealedLines(totals: AuditTotals, unusedKeys: readonly string[] |
   return lines;
 }
 
+/** `counts` has the sealed readings that no key covered, by their lot. */
+export function describeUnopened(counts: ReadonlyMap<bigint, number>): string[] {
+  return [...counts].map(
+    ([lotId, count]) =>
+      `${count} sealed readings of lot ${lotId}; ask its operator for their keys, or name the keys' hours with --from and --to`,
+  );
+}
+
 /** How to dispute the first difference in a sealed lot. The chain cannot decide such a fault by itself. */
 export function disputeLines(differences: readonly Difference[]): string[] {
   const first = differences.find(({ sealedLotId }) => sealedLotId !== undefined);

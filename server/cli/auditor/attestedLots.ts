@@ -1,6 +1,7 @@
 import { futureDayText, wrongCountText } from "../../actions/auditor/contradictions.ts";
 import { servedBoards } from "../../audit/servedLots.ts";
 import { countListedGpus, isFutureDay, isWrongCount } from "../../audit/statedLot.ts";
+import { nameFlag } from "../../protocol/losses.ts";
 import { counted } from "../../protocol/plural.ts";
 import { EPOCH_SEC } from "../../protocol/units.ts";
 import type { LotDetail } from "../../schemas/api.ts";
@@ -37,7 +38,7 @@ export async function checkAttestedLots(
   const lotsWith = (isUnchecked: boolean) =>
     new Set(warnings.filter(({ kind }) => (kind === "unchecked") === isUnchecked).map(({ lotId }) => lotId)).size;
   const sum = `${counted(attested.size, "attested lot")}; contradicting the registration: ${lotsWith(false)}; list not read: ${lotsWith(true)}`;
-  return { warnings, lines: [...warnings.map(({ text }) => `Warning: ${text}`), sum] };
+  return { warnings, lines: [...warnings.map(({ text }) => text), sum] };
 }
 
 async function checkLot(
@@ -62,7 +63,7 @@ async function checkLot(
   else if (boards === undefined)
     warn(
       "unchecked",
-      `This API did not give the list of lot ${lotId}, so its number of GPUs was not checked. Ask its operator to run: rackbond operator publish`,
+      `This API did not give the list of lot ${lotId}, so its number of GPUs was not checked. Ask its operator to run rackbond operator publish, or add ${nameFlag("partial")}.`,
     );
   if (isFutureDay(commissionedAt, chainAt))
     warn("futureDay", `${futureDayText({ lotId, commissionedAt }).en} ${remedy}`);

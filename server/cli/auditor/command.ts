@@ -1,5 +1,6 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 
+import { ATTESTING_LOSSES } from "../../actions/auditor/gate.ts";
 import { CollateralQuerySchema, LIFE_MONTH_COUNT, MAX_SAMPLE_COUNT, SAMPLE_COUNT } from "../../schemas/papers.ts";
 import { OPINIONS } from "../../protocol/auditStatement.ts";
 import { INVENTORY_DAYS, MAX_INVENTORY_DAYS } from "../../audit/inventory.ts";
@@ -7,6 +8,7 @@ import { BPS, EPOCH_SEC, formatAssets } from "../../protocol/units.ts";
 import { typedAddress } from "../../wording/typedAddress.ts";
 import { bpsIn } from "../../wording/typedRate.ts";
 import { typedDay, typedTime } from "../../wording/typedTime.ts";
+import { withAccepting } from "../accepting.ts";
 import { apiOption, usingDefaultApiIf } from "../apiOption.ts";
 import { wholeNumber, wholeOption, withKey, withPlace, type SendingOptions } from "../commandContext.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
@@ -69,7 +71,7 @@ export function auditorCommand(): Command {
     attestInventory,
   )
     .requiredOption("--lot <id>", "id of the lot", wholeNumber)
-    .requiredOption("--list <file>", "your list (CSV) with the column uuid or serial, or both; a row for each GPU")
+    .requiredOption("--list <file>", "your list (CSV) with the columns uuid and serial; a row for each GPU")
     .option(...INVOICES)
     .addOption(
       wholeOption(
@@ -79,7 +81,7 @@ export function auditorCommand(): Command {
       ),
     )
     .option("--out <folder>", "folder for the evidence; its hash is the file's name", "evidence");
-  withListSources(inventory);
+  withAccepting(withListSources(inventory), ...ATTESTING_LOSSES);
   reading("search", "show the lots in which a GPU is and was registered", searchBoard).requiredOption(...GPU);
   withPlace(command.command("hour"))
     .description("prove one GPU's hour against your own node of the chain")
@@ -109,11 +111,12 @@ export function auditorCommand(): Command {
       monthIn,
     )
     .action(printing(checkEnergy));
-  reading(
+  const reserves = reading(
     "reserves",
     "compare what each contract owes with the tokens that it holds, and each attested lot with its registration",
     checkReserves,
   );
+  withAccepting(reserves, "partial");
   reading("access", "list who may call each restricted function, and after which delay", listAccess);
   sending("statement", "sign a statement, record it on the chain, and publish its text", recordStatement)
     .requiredOption("--subject <what>", "telemetry, or the address or name of a facility")

@@ -1,4 +1,5 @@
 import { planInventory } from "../../actions/auditor/inventory.ts";
+import { verdictOf } from "../../actions/risks.ts";
 import { readAtMost } from "../../base/boundedFile.ts";
 import { Failure } from "../../base/failure.ts";
 import { unreadableText } from "../../base/unreadable.ts";
@@ -15,6 +16,7 @@ import { otherAttestedLots, servedBoards } from "../../audit/servedLots.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { someOf } from "../../protocol/files/records.ts";
 import { gpusText } from "../../protocol/hardware/modelNames.ts";
+import { demandAccepted } from "../../protocol/losses.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { keepEvidence } from "../attest/evidenceFile.ts";
 import type { SendingOptions } from "../commandContext.ts";
@@ -86,6 +88,7 @@ export async function attestInventory(context: VerbContext, options: InventoryOp
   }
 
   const plan = await planInventory(context, { lotId, listed, boards, identityRoot, dayCount: validDays, invoiceFiles });
+  demandAccepted(options, verdictOf(plan).stops); // before the evidence says so
   const file = await keepEvidence(options.out, plan.evidenceHash, plan.evidence);
   const sum = sumOf(plan.registration.differing.length);
   if (!context.isJson) process.stdout.write(plainLines([...lines, sum, `the evidence is in ${file}`]));

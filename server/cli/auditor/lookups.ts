@@ -10,6 +10,7 @@ import type { IdentitySearch } from "../../schemas/registry.ts";
 import { exactText } from "../../audit/exactAmounts.ts";
 import { allItems } from "../../audit/servedLots.ts";
 import { utcText } from "../../protocol/calendar.ts";
+import { isAccepted, type Accepting } from "../../protocol/losses.ts";
 import { identityAnchor } from "../../protocol/telemetry/identity.ts";
 import type { VerbResult } from "../verb.ts";
 import { checkAttestedLots } from "./attestedLots.ts";
@@ -60,7 +61,7 @@ export async function checkPayments(options: ApiOptions & { readonly facility?: 
   };
 }
 
-export async function checkReserves(options: ApiOptions): Promise<VerbResult> {
+export async function checkReserves(options: ApiOptions & Accepting): Promise<VerbResult> {
   const api = openApi(options);
   const reserves: (Reserve & { owedAssets: bigint; isWhole: boolean })[] = [];
   for (let after: string | null = ""; after !== null;) {
@@ -84,7 +85,9 @@ export async function checkReserves(options: ApiOptions): Promise<VerbResult> {
   return {
     json: { reserves, lotWarnings: lots.warnings },
     lines: [...lines, ...lots.lines],
-    isAmiss: reserves.some(({ isWhole }) => !isWhole),
+    isAmiss:
+      reserves.some(({ isWhole }) => !isWhole) ||
+      lots.warnings.some(({ kind }) => kind !== "unchecked" || !isAccepted(options, "partial")),
   };
 }
 

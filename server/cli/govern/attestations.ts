@@ -1,7 +1,7 @@
 import type { BoardsOf } from "../../actions/action.ts";
 import { decodeAttesting } from "../../actions/auditor/attestingCall.ts";
+import { guardAttestation } from "../../actions/auditor/gate.ts";
 import { describeRegistration, readRegistration } from "../../actions/auditor/registration.ts";
-import { compareRegistration } from "../../actions/auditor/vouching.ts";
 import { withVerifiedLists } from "../../actions/duplicates/verified.ts";
 import { effectText, type Text } from "../../actions/figures.ts";
 import type { Hex } from "../../protocol/bytes.ts";
@@ -10,7 +10,7 @@ import type { Act } from "./transactions.ts";
 
 // An attestation that is sent as the call of a role. Its only evidence here is the lot's published list.
 
-/** Refuses the attestations of a transaction that contradict their lots, and says what the others leave unchecked. */
+/** Takes the attestations of a transaction through the gate, and says what they leave unchecked. */
 export function attestationWarnings(
   chain: Governance & { readonly boardsOf: BoardsOf },
   acts: readonly Act[],
@@ -19,10 +19,10 @@ export function attestationWarnings(
   const attestings = acts.flatMap((act) => (act.verb === "cancel" ? [] : (decodeAttesting(chain, act) ?? [])));
   return withVerifiedLists(chain, async ({ boardsOf }) => {
     const warnings: Text[] = [];
-    for (const { lotId } of attestings) {
-      const { identityRoot } = await chain.contracts.registry.lot(lotId);
+    for (const attesting of attestings) {
+      const { identityRoot } = await chain.contracts.registry.lot(attesting.lotId);
       const boards = await boardsOf(identityRoot as Hex);
-      warnings.push(...(await compareRegistration(chain, lotId, { boards, isSentLater })).warnings);
+      warnings.push(...(await guardAttestation(chain, { ...attesting, boards, isSentLater })).warnings);
     }
     return warnings;
   });

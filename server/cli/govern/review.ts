@@ -1,7 +1,5 @@
 import { AbiCoder, keccak256, toBeHex } from "ethers";
 
-import { demandReportRoom, inventoriedBy } from "../../actions/auditor/reportRoom.ts";
-import { demandNoDuplicate } from "../../actions/duplicates/check.ts";
 import { demandSoundCreation, isCreation } from "../../actions/sponsor/creationChecks.ts";
 import { unfrozenWarnings } from "../../actions/staff/lostWallet.ts";
 import { inTurn } from "../../chain/events.ts";
@@ -13,7 +11,6 @@ import { demandNewBusiness } from "../../protocol/released.ts";
 import { demandAgent } from "../../protocol/securityAgent.ts";
 import { failInEnglish } from "../deploy/english.ts";
 import { plain } from "../deploy/run.ts";
-import { demandConsent, isAtTerminal } from "../asking.ts";
 import { deviceLists, type ListSources } from "../deviceLists.ts";
 import { demandProperAgent, findDelayedFunction } from "./agentCalls.ts";
 import { attestationWarnings } from "./attestations.ts";
@@ -201,24 +198,15 @@ export async function review(
   isRehearsed: boolean,
   options: ListSources & {
     readonly as?: string | undefined;
-    readonly isSending?: boolean;
     readonly onWarning?: (warning: string) => void;
   } = {},
 ) {
   const gasUnits = await simulate(governance, from, { to, data });
   const rehearsal = isRehearsed ? await rehearse(governance, from, { to, data }) : undefined;
   const acts = actsOf(governance, { to, data });
-  const lotIds = acts.filter(({ verb }) => verb !== "cancel").flatMap((act) => inventoriedBy(governance, act) ?? []);
-  const crowded = await demandReportRoom(governance, lotIds);
   const boardsOf = deviceLists(options);
   const vouched = await attestationWarnings({ ...governance, boardsOf }, acts, options.as !== undefined);
-  const shared = await Promise.all(
-    lotIds.map((lotId) => demandNoDuplicate({ ...governance, boardsOf }, { lotId, purpose: "attest" })),
-  );
-  const warnings = [
-    ...[...crowded, ...shared.flat(), ...vouched].map(({ en }) => en),
-    ...(await markdownWarnings(governance, acts)),
-  ];
+  const warnings = [...vouched.map(({ en }) => en), ...(await markdownWarnings(governance, acts))];
   for (const act of acts.filter(({ verb }) => verb !== "cancel"))
     warnings.push(...lendingCallWarnings(governance, act));
   for (const act of acts.filter(({ verb }) => verb === "propose"))
@@ -227,7 +215,6 @@ export async function review(
     process.stderr.write(`Warning: ${warning}\n`);
     options.onWarning?.(warning);
   }
-  if (options.isSending === true && shared.flat().length > 0 && isAtTerminal()) await demandConsent();
   return {
     calls: await describeActs(governance, from, { to, data }),
     rehearsal,

@@ -10,6 +10,7 @@ import { termSheetOf } from "../../actions/operator/loanSheet.ts";
 import { priceFormatter } from "../../actions/operator/price.ts";
 import { Failure, messageOf } from "../../base/failure.ts";
 import { LOAN_COLUMNS, LOAN_WORDS } from "../../wording/loanWords.ts";
+import { withAccepting } from "../accepting.ts";
 import { apiOption } from "../apiOption.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { withListSources } from "../deviceLists.ts";
@@ -32,7 +33,7 @@ export function addBorrow(command: Command): void {
     .option("--apply", "submit the loan to the issuer, with this key as its sponsor")
     .addOption(apiOption("needed with --apply"))
     .action((options: BorrowOptions, own: Command) => (options.apply === true ? apply : show)(options, own));
-  withListSources(borrow);
+  withAccepting(withListSources(borrow), "uncompared");
 }
 
 async function proposed(context: KeyContext, options: BorrowOptions): Promise<Proposal> {

@@ -13,7 +13,7 @@ export const attestWords = withLabels({
     moreLots: "Not all unattested lots are listed. For another one, add ?lot= and its id to this page's address.",
     list: "Your list",
     listLead:
-      "A CSV file as your spreadsheet saves it, with the column uuid or serial, or both. A column model or name is checked against the lot's model. The order of the rows does not matter. The file stays in your browser.",
+      "A CSV file as your spreadsheet saves it, with the columns uuid and serial. A column model or name is checked against the lot's model. The order of the rows does not matter. The file stays in your browser.",
     unusedColumns: (titles: string) => `These columns are not used: ${titles}`,
     drop: "Drop the file here",
     choose: "Choose a file",
@@ -69,7 +69,7 @@ export const attestWords = withLabels({
       "未証明のロットは一部のみ表示しています。ほかのロットは、このページのアドレスに ?lot= とIDを付けて開いてください。",
     list: "お手元の棚卸表",
     listLead:
-      "表計算ソフトで保存したCSVファイルです。uuid列かserial列、またはその両方が必要です。model列またはname列は、ロットのモデルと照合します。行の順序は問いません。ファイルはブラウザの外に送信されません。",
+      "表計算ソフトで保存したCSVファイルです。uuid列とserial列が必要です。model列またはname列は、ロットのモデルと照合します。行の順序は問いません。ファイルはブラウザの外に送信されません。",
     unusedColumns: (titles: string) => `次の列は使用されません：${titles}`,
     drop: "ここにファイルをドロップ",
     choose: "ファイルを選択",
