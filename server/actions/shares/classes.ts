@@ -64,7 +64,7 @@ async function classNamed(context: ActionContext, name: string, facility?: strin
 type Place = Pick<PublicDeployment["facilities"][number], "address" | "classTokens">;
 
 /** A facility that is newer than the deployment file, with its classes; none unless the deployment's factory has made it. */
-export async function readUnlisted({ contracts }: ActionContext, address: string): Promise<Place[]> {
+async function readUnlisted({ contracts }: ActionContext, address: string): Promise<Place[]> {
   if (!(await contracts.facilities.isFacility(address))) return [];
   const facility = contracts.facility(address);
   const length = Number(await facility.classCount());
