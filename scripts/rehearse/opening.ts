@@ -132,7 +132,7 @@ async function finance({ cast, provider, network, deployment, facility, as, run 
   );
   await run(cast.operator, "operator bond", { lot: 1 });
   await run(cast.operator, "operator pledge", { lot: 1 });
-  await run(cast.sponsor, "operator draw", { lot: 1, amount: COST });
+  await run(cast.sponsor, "operator draw", { lot: 1, amount: COST, pay: "sponsor" });
   await send(own.startPerforming());
 }
 

@@ -27,10 +27,7 @@ export const STATED_RISKS: Record<string, TestName[]> = {
     ["findings/facility/borrowerCannotStopTheSale", "the fee that is due stays a risk"],
   ],
   "docs/rules/telemetry.md#10-limits": [["findings/telemetry/haltingSigners", "for their last unrecorded day"]],
-  "docs/guide/sponsor.md#draw": [
-    ["findings/facility/priceOfADraw", "stays a risk: at 165 yen"],
-    ["findings/facility/priceOfADraw", "stays a risk: a Safe's saved draw fails"],
-  ],
+  "docs/guide/sponsor.md#draw": [["findings/facility/priceOfADraw", "stays a risk: a Safe's saved draw fails"]],
   "docs/guide/sponsor.md#several-deliveries": [
     ["job/deliveries", "no contract makes the sponsor pay it"],
     ["job/deliveries", "the lender loses on one facility"],

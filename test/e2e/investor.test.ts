@@ -349,7 +349,7 @@ describe("investor's story", function () {
     await dialog.getByRole("button", { name: "Cancel" }).click();
   });
 
-  it("must accept the price of a purchase that skips an order of the book", async () => {
+  it("is told of an order of the book that a purchase skips", async () => {
     await page.route(/\/v1\/orders\?.*side=sell/, async (route) => {
       const { items } = (await (await route.fetch()).json()) as { items: OrderRecord[] };
       const order = { ...items[0]!.order, assets: String((BigInt(items[0]!.order.assets) * 99n) / 100n) };
@@ -361,8 +361,6 @@ describe("investor's story", function () {
     await field("You invest").fill("100");
     const { dialog } = await open("Review purchase");
     await dialog.getByText("Skipped 1 order of the book").waitFor();
-    expect(await confirmButton(dialog).isEnabled()).to.equal(false);
-    await dialog.getByRole("checkbox").check();
     expect(await confirmButton(dialog).isEnabled()).to.equal(true);
     await dialog.getByRole("button", { name: "Cancel" }).click();
     await page.unrouteAll({ behavior: "ignoreErrors" });

@@ -374,10 +374,12 @@ describe("the sponsor of a facility", function () {
       await connect(drawing);
       await page.getByRole("link", { name: `Lot ${lotId}`, exact: true }).click();
       await page.getByLabel("Amount to draw", { exact: true }).fill("6000");
+      expect(await page.getByRole("button", { name: "Draw", exact: true }).isDisabled()).to.equal(true);
+      await page.getByRole("radio", { name: "The lot's operator" }).check();
       await page.getByRole("button", { name: "Draw", exact: true }).click();
       await page.getByRole("dialog").getByText("6,000.00").first().waitFor();
       expect(await page.getByRole("button", { name: CONFIRM }).isDisabled()).to.equal(true);
-      await page.getByLabel("I draw although this lot does not meet the covenants").check();
+      await page.getByLabel("I have checked this, and accept it").check(); // the lot has no rent
       drawing.wallet!.rejectNext(1); // the withdrawal, after the draw
       await confirm(page);
       await page.getByRole("dialog").getByRole("button", { name: "Continue with step 2" }).click({ timeout: SENT_MS });

@@ -211,7 +211,7 @@ describe("the guide for operators", function () {
       const { facility } = await done(`pledge --lot ${financed} --facility "Rackbond Three"`, own);
       const offered = await api.list<LotDetail>("v1/lots", "after", { offeredTo: facility! });
       expect(offered.map((lot) => lot.lotId)).to.deep.equal([financed]);
-      // The simulated sponsor leaves this lot in Finland alone. A real one is warned, and decides.
+      // The simulated sponsor leaves this lot in Finland alone. A real one is stopped, and decides.
       await answer();
       expect((await job.demo!.state()).notes[0]).to.include({
         kind: "NotDrawn",
@@ -220,11 +220,14 @@ describe("the guide for operators", function () {
       });
       await refused(`draw --lot ${financed} --dry-run`, sponsor, "The lot's performance deposit holds");
       await done(`bond --lot ${financed}`, own);
-      expect((await operator(`draw --lot ${financed} --dry-run`, sponsor)).out).to.contain("has never reported");
-      await refused(`draw --lot ${financed} --amount 7001 --dry-run`, sponsor, "Facility_OverAdvance");
+      await refused(`draw --lot ${financed} --dry-run`, sponsor, "--pay operator");
+      await refused(`draw --lot ${financed} --pay operator --dry-run`, sponsor, "--accept-breach");
+      const drawing = `draw --lot ${financed} --pay operator --accept-breach`;
+      expect((await operator(`${drawing} --dry-run`, sponsor)).out).to.contain("has never reported");
+      await refused(`${drawing} --amount 7001 --dry-run`, sponsor, "Facility_OverAdvance");
       const before = await balanceOf(own.address);
       for (const paidAssets of [String(7000n * UNITS), "0"])
-        expect(await done(`draw --lot ${financed} --pay-operator`, sponsor)).to.include({ paidAssets });
+        expect(await done(drawing, sponsor)).to.include({ paidAssets });
       expect((await balanceOf(own.address)) - before).to.equal(7000n * UNITS);
       const { events } = await api.request<Financing>("GET", `v1/lots/${financed}/financing`);
       expect(events.map(({ kind }) => kind).join(" ")).to.equal("Drawn Pledged Offered Offered OfferWithdrawn Offered");
@@ -238,7 +241,9 @@ describe("the guide for operators", function () {
       const { draftId } = await done(`lease draft --lot ${lotId} --lessee ${lessee.address} ${terms} --api $API`, own);
       await done(`lease sign --draft ${draftId} --api $API`, lessee);
       const { leaseId } = await done(`lease open --draft ${draftId} --api $API`, own);
-      expect((await operator(`retire --lot ${lotId} --dry-run`, own)).out).to.include(`Lease ${leaseId} has this lot`);
+      expect((await operator(`retire --lot ${lotId} --accept-broken-lease --dry-run`, own)).out).to.include(
+        `Lease ${leaseId} has this lot`,
+      );
       const announce = `lease announce --lease ${leaseId} --from earliest --hours 5 --reason cooling`;
       await refused(announce, own, "Only 0 agreed hours are left");
       await done(`lease agree --lease ${leaseId} --hours 10`, lessee);

@@ -142,9 +142,8 @@ describe("a sponsor", function () {
     await stage.answer();
     const coin = contracts.classToken(deployment.addresses.asset);
     const heldAssets = await coin.balanceOf(cast.operator.address);
-    for (const name of ["End the raise", /^Draw on lot/, "Close the availability period"]) {
+    for (const name of ["End the raise", /^Draw on lot \d+ and pay/, "Close the availability period"]) {
       await press(page, name);
-      if (typeof name !== "string") await page.getByLabel("I draw although").check(); // the lot has not reported yet
       await confirmAll(page);
     }
     await page.getByTestId("drawn").waitFor();

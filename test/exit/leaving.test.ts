@@ -76,9 +76,9 @@ describe("leaving with all servers gone", function () {
   it("borrower and lender close their positions without a price", async () => {
     await w.reach(at("2026-06-01"));
     expect(await w.exit(w.cast.lender, "close --yes", 1)).to.include("until borrowers repay");
-    expect(await w.exit(w.borrower, "repay --yes --accept-price", 1)).to.include("add money");
+    expect(await w.exit(w.borrower, "repay --yes --accept-unbacked-loan", 1)).to.include("add money");
     await w.give(w.borrower, 10n * USD);
-    await w.exit(w.borrower, `close --yes --accept-price --market ${w.marketId}`);
+    await w.exit(w.borrower, `close --yes --accept-unbacked-loan --market ${w.marketId}`);
     await w.exit(w.cast.lender, "close --yes");
     for (const wallet of [w.borrower, w.cast.lender]) expect(await positionOf(wallet)).to.deep.equal([0n, 0n, 0n]);
     expect(await w.cashOf(w.cast.lender)).to.be.above(w.seniorAssets);

@@ -86,8 +86,8 @@ describe("a lending market without a keeper", function () {
     await w.give(borrower, USD);
     expect(await run(borrower, "exit close --yes", 1))
       .to.include("not paid out in seven days")
-      .and.include("--accept-price");
-    await run(borrower, "exit close --yes --accept-price");
+      .and.include("--accept-unbacked-loan");
+    await run(borrower, "exit close --yes --accept-unbacked-loan");
     expect([await readHeld(), ...(await readPosition(borrower))]).to.deep.equal([0n, 0n, 0n, 0n]);
     // At 4 % a year, 400 cost about 0.32 in these days.
     expect(await w.cashOf(borrower)).to.be.within(60n * CENT, 75n * CENT);
@@ -168,11 +168,11 @@ describe("a lending market without a keeper", function () {
     // The shares' value is not known, so their borrower adds nothing unless it says so.
     await w.give(borrower, 1_000n * USD);
     const walletAssets = await w.cashOf(borrower);
-    expect(await run(borrower, "exit close --yes", 1)).to.include("--accept-price");
+    expect(await run(borrower, "exit close --yes", 1)).to.include("--accept-unbacked-loan");
     for (const line of ["repay --amount 1", "withdraw-collateral --shares 1"])
       expect(await run(borrower, `invest ${line}`, 1)).to.include("it is not known whether they");
     expect(await w.cashOf(borrower)).to.equal(walletAssets);
-    await run(borrower, "exit repay --yes --accept-price");
+    await run(borrower, "exit repay --yes --accept-unbacked-loan");
     expect(await readDebt()).to.equal(0n);
   });
 });

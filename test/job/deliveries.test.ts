@@ -109,7 +109,7 @@ describe("An order that is financed as a series of facilities", function () {
       for (const [flags, refusal] of [
         [`--vendor ${w.vendor}`, "together"],
         ["--vendor-amount 5", "together"],
-        [`--vendor ${w.vendor} --vendor-amount 5 --pay-operator`, "without --pay-operator"],
+        [`--vendor ${w.vendor} --vendor-amount 5 --pay operator`, "without --pay"],
         [`--vendor ${w.vendor} --vendor-amount 0`, "above zero"],
         [`--vendor ${made.address} --vendor-amount 5`, "own address"],
         [`--vendor ${w.vendor} --vendor-amount 30000000`, "Operator_LacksAssets"],

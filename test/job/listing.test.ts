@@ -139,7 +139,12 @@ describe("what a facility lists", function () {
     await done(operator, `operator bond --lot ${lotId}`);
     await send(as(world.cast.operator).registry.offerLien(lotId, facility));
     return BigInt(
-      (await done<{ drawnAssets: string }>(world.cast.sponsor, `operator draw --lot ${lotId}`)).drawnAssets,
+      (
+        await done<{ drawnAssets: string }>(
+          world.cast.sponsor,
+          `operator draw --lot ${lotId} --pay sponsor --accept-breach`,
+        )
+      ).drawnAssets,
     );
   };
 

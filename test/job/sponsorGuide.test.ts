@@ -196,7 +196,7 @@ describe("the sponsor's way", function () {
       "versions[0].prospectus.vendorTies": [{ vendor: "Maker", kind: "guarantee", assets: String(2_000_000n * WAD) }],
     });
     await run(SPONSOR, `sponsor start-funding --facility ${facility!}`);
-    await run(SPONSOR, `sponsor draw --lot ${lotIds[0]!}`);
+    await run(SPONSOR, `sponsor draw --lot ${lotIds[0]!} --pay sponsor`);
     expect(await yen.balanceOf(SPONSOR.address)).to.equal(16_000_000n * WAD);
   });
 
@@ -232,7 +232,8 @@ describe("the sponsor's way", function () {
     );
     await job.demo!.answer();
     await run(SPONSOR, `sponsor start-funding --facility ${facility}`);
-    for (const [, line] of (await show()).matchAll(/rackbond (sponsor draw .*)/g)) await run(SPONSOR, line!);
+    for (const [, line] of (await show()).matchAll(/rackbond (sponsor draw .* --pay operator)/g))
+      await run(SPONSOR, line!);
     await run(SPONSOR, `sponsor start-performing --facility ${facility}`);
     expect(await show())
       .to.contain("11,984.50 tUSD drawn")

@@ -2,7 +2,6 @@ import { expect } from "chai";
 
 import { CATALOGUE } from "../../server/actions/catalogue.ts";
 import { firstText, readFields } from "../../server/actions/fields.ts";
-import { drawOnLot } from "../../server/actions/operator/financing.ts";
 import { order } from "../../server/actions/trading/orders.ts";
 import { suggestedTexts } from "../../web/action/formTexts.ts";
 import { scripted } from "../worlds/scripted.ts";
@@ -10,12 +9,12 @@ import { scripted } from "../worlds/scripted.ts";
 describe("the texts with which a page starts", () => {
   const { context } = scripted({ "exchange.feeBps": 0n, "exchange.MAX_FEE_BPS": 100n });
   const { withAccrued, maxFee, days } = order.fields;
-  const fields = { withAccrued, maxFee, days, payOperator: drawOnLot.fields.payOperator };
+  const fields = { withAccrued, maxFee, days };
 
   it("are the suggested ones, or else the defaults", async () => {
-    expect(Object.values(fields).map(firstText)).to.deep.equal(["on", "1", "7", "on"]);
+    expect(Object.values(fields).map(firstText)).to.deep.equal(["on", "1", "7"]);
     const input = await readFields(fields, context, { ...suggestedTexts(fields), days: undefined });
-    expect(input).to.deep.equal({ withAccrued: true, maxFee: 100n, days: 7n, payOperator: true });
+    expect(input).to.deep.equal({ withAccrued: true, maxFee: 100n, days: 7n });
   });
 
   it("change no default of a command", async () => {

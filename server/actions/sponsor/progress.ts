@@ -210,6 +210,12 @@ const NOT_COMPARED = {
   ja: "上記の案件の条件は、提出したファイルと照合できていません。署名する前に確認してください。",
 };
 
+/** The sponsor chooses who gets a draw on another operator's lot. */
+const PAYEES = [
+  { pay: "operator", en: " and pay its operator", ja: "（GPU事業者に支払う）" },
+  { pay: "sponsor", en: " and keep the money", ja: "（スポンサーが受け取る）" },
+] as const;
+
 async function facilityStages(
   context: ActionContext,
   dossier: Dossier,
@@ -284,12 +290,15 @@ async function facilityStages(
       });
     } else if (isFunding && (drawnAssets === 0n || hasClaim)) {
       const price = await filedPriceText(context, dossier, address, lot);
-      moves.push({
-        by: "sponsor",
-        title: { en: `Draw on lot ${lot}`, ja: `ロット${lot}で引き出す` },
-        command: `sponsor draw --lot ${lot}${price === undefined ? "" : ` --amount ${price}`} --pay-operator`,
-        plan: (own) => drawOnLot.plan(own, { lot, amount: price, payOperator: true }),
-      });
+      const command = `sponsor draw --lot ${lot}${price === undefined ? "" : ` --amount ${price}`}`;
+      const isOwn = (await context.contracts.registry.lot(lot)).operator.toLowerCase() === sponsor.toLowerCase();
+      for (const { pay, en, ja } of isOwn ? [{ pay: undefined, en: "", ja: "" }] : PAYEES)
+        moves.push({
+          by: "sponsor",
+          title: { en: `Draw on lot ${lot}${en}`, ja: `ロット${lot}で引き出す${ja}` },
+          command: pay === undefined ? command : `${command} --pay ${pay}`,
+          plan: (own) => drawOnLot.plan(own, { lot, amount: price, pay }),
+        });
     }
   }
   return [

@@ -92,7 +92,7 @@ describe("Finding: one trade used up the allowance that a maker's other orders n
         await coin.approve(s.exchange, 0);
         const { said, ...plan } = await place(10n);
         expect(said).to.contain(old.orderHash).and.contain("old price");
-        expect([verdictOf(plan).asks, await allowed()]).to.deep.equal([true, 10n]);
+        expect([verdictOf(plan).stops[0]?.loss, await allowed()]).to.deep.equal(["oldOrders", 10n]);
       });
     });
 

@@ -67,7 +67,7 @@ describe("a loan that its shares do not back", function () {
     const hadAssets = await w.asset.balanceOf(w.alice);
     await close(exit, {});
     expect(await w.asset.balanceOf(w.alice)).to.equal(hadAssets);
-    expect(notes.join()).to.contain("--accept-price");
+    expect(notes.join()).to.contain("--accept-unbacked-loan");
   });
 
   it("gets nothing while its appraisal is only old, which can hide a fire", async () => {

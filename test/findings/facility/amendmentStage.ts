@@ -63,7 +63,7 @@ export function withAmendmentStage(
     await old.perform();
     await w.months(ids, 0, 3);
     await w.registry.connect(w.operator).registerSite(countryBytes("GB"), id("GB"));
-    await w.done(w.operator, `operator move --lot ${ids[0]} --site ${await w.registry.siteCount()}`);
+    await w.done(w.operator, `operator move --lot ${ids[0]} --site ${await w.registry.siteCount()} --accept-breach`);
     await w.pass(1);
     await w.months(ids, 3, untilMonth);
     await claim(old);

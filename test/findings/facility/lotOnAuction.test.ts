@@ -111,8 +111,12 @@ describe("A loan's lot on auction", function () {
     expect((await w.run(w.alice, "exit buy --lot 99 --yes")).text).to.contain("lot 99 is not for sale");
     await w.registry.revokeAttestation(1, 1);
     await w.asset.connect(w.bob).transfer(w.admin, await w.asset.balanceOf(w.bob));
-    expect((await w.run(w.bob, "exit buy --lot 1 --yes --json")).out).to.match(/"waiting":.*Cannot buy lot 1/s);
-    const { text } = await w.done(w.alice, "exit buy --lot 1 --yes");
+    expect((await w.run(w.bob, "exit buy --lot 1 --yes --json --accept-unchecked-lot")).out).to.match(
+      /"waiting":.*Cannot buy lot 1/s,
+    );
+    for (const line of ["exit buy --lot 1 --yes", "operator buy --lot 1"])
+      expect((await w.run(w.alice, line)).text).to.match(/no attestation.*--accept-unchecked-lot/);
+    const { text } = await w.done(w.alice, "exit buy --lot 1 --yes --accept-unchecked-lot");
     expect(text).to.contain("Step: buy lot 1 for at most").and.contain("The lot has no attestation");
     expect((await w.registry.lot(1)).operator).to.equal(w.alice.address);
   });

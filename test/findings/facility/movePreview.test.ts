@@ -103,7 +103,7 @@ for (const isOlder of [false, true])
           return saved.batch;
         };
         await old.fund();
-        await send(`sponsor draw --lot ${lotIds[0]}`);
+        await send(`sponsor draw --lot ${lotIds[0]} --pay sponsor`);
         await send(`sponsor start-performing --facility ${old.address}`);
         await w.months(lotIds, 0, 3);
         await old.tokens[1]!.connect(w.operator).claim(w.operator);

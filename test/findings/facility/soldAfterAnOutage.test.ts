@@ -5,11 +5,11 @@ import { callsOf, type Plan } from "../../../server/actions/action.ts";
 import { drawOnLot, pledgeLot, planStart } from "../../../server/actions/operator/financing.ts";
 import { verdictOf } from "../../../server/actions/risks.ts";
 import { dealTemplate } from "../../../server/model/deal/template.ts";
+import type { Refusal } from "../../../server/protocol/refusal.ts";
 import { Pen, idle, later, oracleWallets } from "../../contracts/reports.ts";
 import { LOAN, START, twoDealsWorld, type TwoDealsWorld } from "./twoDealsWorld.ts";
 
-// In a purchase the draws are the price. Downtime lowers their limit for four weeks, and `sponsor draw` takes that limit
-// by default.
+// In a purchase the draws are the price. Downtime lowers their limit for four weeks.
 
 const PURCHASE = dealTemplate(START);
 const warningsOf = ({ warnings = [] }: Plan) => warnings.map(({ en }) => en).join("\n");
@@ -49,16 +49,17 @@ describe("Findings: a draw below the agreed price", function () {
     for (const { to, data } of callsOf(plan)) await w.operator.sendTransaction({ to, data });
   }
 
-  it("asks at the draw and at the end of the funding, if downtime has lowered the limit", async () => {
+  it("refuses the draw and stops the end of the funding, if downtime has lowered the limit", async () => {
     const { facility, draw, end } = await funded(PURCHASE, 5);
-    const first = await draw();
-    await carryOut(first);
-    expect(w.whole(await facility.totalDrawnAssets())).to.be.closeTo(8_582_152, 10);
-    expect(warningsOf(first)).to.match(/SELLS the lot for 8,582,1\d\d\..* provides for 10,000,000\..* Downtime/);
-    const second = await end();
-    expect(warningsOf(second)).to.match(/price of the hardware at 8,582,1\d\d\..* Another 1,417,8\d\d\./);
-    for (const { asks, statements } of [first, second].map(verdictOf))
-      expect([asks, statements[0]?.en]).to.deep.equal([true, "I accept this lower price for the hardware"]);
+    const { code, facts } = (await draw().catch((error: unknown) => error)) as Refusal;
+    expect(code).to.equal("Operator_LowPrice");
+    expect(facts["en"]).to.match(
+      /SELLS the lot for 8,582,1\d\d\..* provides for 10,000,000\..* Downtime.*--amount 85821/,
+    );
+    await carryOut(await draw("8582000"));
+    expect(w.whole(await facility.totalDrawnAssets())).to.equal(8_582_000);
+    const [stop] = verdictOf(await end()).stops;
+    expect(stop?.en).to.match(/price of the hardware at 8,582,000\..* Another 1,418,000\./);
   });
 
   it("asks for a typed amount below the price, and for nothing once the whole price is drawn", async () => {
@@ -69,7 +70,7 @@ describe("Findings: a draw below the agreed price", function () {
     expect(warningsOf(part)).to.contain("SELLS the lot for 1,000.00").and.not.contain("Downtime");
     await carryOut(part);
     await carryOut(await draw());
-    expect(verdictOf(await end()).asks).to.equal(false);
+    expect(verdictOf(await end()).stops).to.deep.equal([]);
   });
 
   it("asks only if the lots that are still to be drawn on cannot take the rest of the price", async () => {
@@ -96,7 +97,7 @@ describe("Findings: a draw below the agreed price", function () {
     const { draw, end } = await funded(LOAN, 0);
     const part = await draw("1000");
     await carryOut(part);
-    expect([verdictOf(part).asks, verdictOf(await end()).asks]).to.deep.equal([false, false]);
+    expect([verdictOf(part).asks, verdictOf(await end()).stops]).to.deep.equal([false, []]);
   });
 
   it("promises a seller no more than the purchase raises", async () => {

@@ -48,10 +48,14 @@ describe("Findings: exit move, from a loan", function () {
     expect(said).to.contain("for at most 8,700,000.00").and.not.contain("10,000,000");
   });
 
-  it("sells for the limit of a purchase that advances 95 %", async () => {
-    const { drawn, said } = await moveTo({ ...PURCHASE, advance: "95%" });
-    expect(drawn).to.equal(9_500_000);
-    expect(said).to.contain("The sale price is 9,500,000.00");
+  it("sells for less than a purchase has raised only if that is accepted", async () => {
+    const [next, said] = [await w.raise({ ...PURCHASE, advance: "95%" }), [] as string[]];
+    const exit = await w.exitOf(w.operator, said);
+    await move(exit, loan.address, next.address);
+    expect([await next.facility.state(), said.at(-1)!.endsWith("--accept-low-price")]).to.deep.equal([0n, true]);
+    await move({ ...exit, accepting: { acceptLowPrice: true } }, loan.address, next.address);
+    expect(await w.registry.lienHolder(1), said.join("\n")).to.equal(next.address);
+    expect(w.whole(await next.facility.totalDrawnAssets())).to.equal(9_500_000);
   });
 
   it("leaves the raise open if the purchase may pay less than the debt", async () => {

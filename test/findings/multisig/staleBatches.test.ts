@@ -66,7 +66,7 @@ describe("What signers and custodians get", function () {
     const safe = await w.newSafe();
     const deal = await w.raise(TEMPLATE, [1n], safe.address);
     await deal.fund();
-    const { text, batch } = await w.save(safe.address, "sponsor draw --lot 1 --amount 1000000");
+    const { text, batch } = await w.save(safe.address, "sponsor draw --lot 1 --amount 1000000 --pay operator");
     expect(text).to.contain("SELLS the lot for 1,000,000.00");
     expect((JSON.parse(batch) as { meta: { description: string } }).meta.description).to.contain("1,000,000");
   });
@@ -76,7 +76,8 @@ describe("What signers and custodians get", function () {
     const deal = await w.raise(file, await w.addLots(file), w.stranger.address);
     await deal.fund();
     await w.setYen(149);
-    const { calls } = await w.save(w.stranger.address, `sponsor draw --lot ${deal.lotIds[0]} --pay-operator`);
+    const line = `sponsor draw --lot ${deal.lotIds[0]} --amount 1489999999 --pay operator`;
+    const { calls } = await w.save(w.stranger.address, line);
     await w.setYen(148.9);
     const had = await deal.cashOf(w.stranger);
     for (const { to, data } of calls) await accepted(w.stranger.sendTransaction({ to, data }));
@@ -87,7 +88,7 @@ describe("What signers and custodians get", function () {
   it("gives the operator none of the fees that a sponsor's claim can hold by then", async () => {
     const deal = await w.raise({ ...TEMPLATE, fees: [{ name: "servicer", fixed: "2500" }] }, [1n], w.admin.address);
     await deal.fund();
-    const { calls, batch } = await w.save(w.admin.address, "sponsor draw --lot 1 --pay-operator");
+    const { calls, batch } = await w.save(w.admin.address, "sponsor draw --lot 1 --pay operator");
     expect(calls[1]!.data).to.equal(deal.facility.interface.encodeFunctionData("withdraw", [w.admin.address]));
     expect(batch).to.contain("only if all steps before it have succeeded");
   });
@@ -97,8 +98,8 @@ describe("What signers and custodians get", function () {
     const safe = await w.newSafe();
     const deal = await w.raise(file, await w.addLots(file), safe.address);
     await deal.fund();
-    await safe.execute((await w.save(safe.address, `sponsor draw --lot ${deal.lotIds[0]}`)).calls);
-    const { calls, batch } = await w.save(safe.address, `sponsor draw --lot ${deal.lotIds[1]} --pay-operator`);
+    await safe.execute((await w.save(safe.address, `sponsor draw --lot ${deal.lotIds[0]} --pay sponsor`)).calls);
+    const { calls, batch } = await w.save(safe.address, `sponsor draw --lot ${deal.lotIds[1]} --pay operator`);
     expect([calls.length, batch.includes("only if all steps")]).to.deep.equal([3, false]);
   });
 
@@ -107,8 +108,9 @@ describe("What signers and custodians get", function () {
     const deal = await w.raise(file, await w.addLots(file, [w.operator, w.bob]), w.stranger.address);
     await deal.fund();
     const [first, second] = deal.lotIds;
-    for (const lotId of [first, second]) await w.done(w.stranger, `sponsor draw --lot ${lotId} --amount 4000000`);
-    const { calls } = await w.save(w.stranger.address, `sponsor draw --lot ${first} --pay-operator`);
+    for (const lotId of [first, second])
+      await w.done(w.stranger, `sponsor draw --lot ${lotId} --amount 4000000 --pay sponsor`);
+    const { calls } = await w.save(w.stranger.address, `sponsor draw --lot ${first} --pay operator`);
     await deal.facility.connect(w.stranger).draw(second!, 1_000_000n * w.unit);
     const had = await deal.cashOf(w.operator);
     for (const { to, data } of calls) await w.stranger.sendTransaction({ to, data });

@@ -14,7 +14,7 @@ describe("What the batch of a draw tells its signers", function () {
   async function descriptionFor(sponsor: string, file: object = shipped("h200-japan")) {
     const deal = await w.raise(file, await w.addLots(file), sponsor);
     await deal.fund();
-    const { batch } = await w.save(sponsor, `sponsor draw --lot ${deal.lotIds[0]} --pay-operator`);
+    const { batch } = await w.save(sponsor, `sponsor draw --lot ${deal.lotIds[0]} --pay operator`);
     return (JSON.parse(batch) as { meta: { description: string } }).meta.description;
   }
 

@@ -28,14 +28,18 @@ describe("the limits of a bid for a lot", () => {
       const evidence = await readEvidence(context, 1n);
       return [
         ...evidenceEffects(context, evidence).map(({ after, tone }) => figureText(after) + (tone === "bad" ? "!" : "")),
-        ...outlineOf({ warnings: evidenceWarnings(evidence) }, KNOWN),
+        ...outlineOf({ warnings: evidenceWarnings(evidence, evidence.isFrozen) }, KNOWN),
       ];
     });
     check("shows the class and the book value", {}, "2, 600.00 USD");
     check("does not warn of the lowest class", attested([1]), "1, 600.00 USD");
-    check("warns of a lot whose first level is void", attested([2], 0), "0!, 600.00 USD, void");
+    check("stops for a lot whose first level is void", attested([2], 0), "0!, 600.00 USD, stops: uncheckedLot");
     check("tells an expired attestation from that", attested([1], 0), "0!, 600.00 USD, expired");
-    check("names a freeze first", { ...attested([], 0), "registry.isFrozen": true }, "0!, 600.00 USD, frozen");
+    check(
+      "names a freeze first, which does not stop a bid with a limit",
+      { ...attested([], 0), "registry.isFrozen": true },
+      "0!, 600.00 USD, frozen",
+    );
     for (const [what, answer] of Object.entries({ zero: 0n, lacking: LACKING, refused: refused("Valuation_NoCurve") }))
       check(`calls a book value unknown that is ${what}`, { "valuation.bookAssets": answer }, "2, unknown");
   });

@@ -62,7 +62,7 @@ describe("the limits of a borrower's preview", () => {
     check(
       "always lets a borrower leave",
       { ...moving(["repay", 5n]), ...unknown, ...closed, "price.price": LACKING },
-      "approve(markets 5), repay(5 0 me), far price",
+      "approve(markets 5), repay(5 0 me), stops: unbackedLoan",
     );
     check("asks for no consent at the limit", moving(["borrow", 9_000n * USD]), "borrow(9000000000 0 me me)");
     check("refuses a loan above it", moving(["borrow", 9_000n * USD + 1n]), "Market_Unhealthy");
@@ -193,7 +193,11 @@ describe("the limits of a borrower's preview", () => {
       );
     const unpriced = { ...all, ...OLDER, "price.price": LACKING, "price.classIndex": 0n };
     check("repays an older loan without a price", unpriced, ALL);
-    check("stops that in enforcement", { ...unpriced, "facility.state": stateOf("Enforcement") }, `${ALL}, far price`);
+    check(
+      "stops that in enforcement",
+      { ...unpriced, "facility.state": stateOf("Enforcement") },
+      `${ALL}, stops: unbackedLoan`,
+    );
     check(
       "says that held money is not in the wallet",
       { ...all, ...held, "asset.balanceOf": DEBT - 1n },
@@ -207,7 +211,7 @@ describe("the limits of a borrower's preview", () => {
     check(
       "approves their part of the debt and its margin, without a price",
       { ...quarter, "price.price": LACKING },
-      `approve(markets 250250001), ${WITH_DEBT}, far price`,
+      `approve(markets 250250001), ${WITH_DEBT}, stops: unbackedLoan`,
     );
     checkPreview("movedAssets", "sweptAssets", "owedAfterAssets")(
       "pays their part of what the income leaves",
@@ -234,7 +238,7 @@ describe("the limits of a borrower's preview", () => {
     check(
       "pays nothing in an older market, where it asks for consent",
       { ...quarter, ...OLDER, ...earning(1n, DEBT) },
-      "withdrawCollateral(5000000000 me me), older, ticks",
+      "withdrawCollateral(5000000000 me me), older, asks",
     );
   });
 

@@ -68,8 +68,10 @@ describe("a lot changes its site or its operator", () => {
     expect(await s.contracts.registry.evidenceClass(FREE)).to.equal(3n);
     expect(await run(operator, "move --lot 3 --site 2", 1)).to.include("Register the new site first");
     await run(operator, "site --country FI --grid-zone FI");
-    expect(await run(operator, `move --lot ${PLEDGED} --site 2 --dry-run`)).to.include("A lot in Finland breaks");
-    expect(await run(operator, "move --lot 3 --site 2"))
+    expect(await run(operator, `move --lot ${PLEDGED} --site 2`, 1)).to.match(
+      /A lot in Finland breaks.*--accept-breach/,
+    );
+    expect(await run(operator, "move --lot 3 --site 2 --accept-breach"))
       .to.include("levels 3 and 4")
       .and.include("Lease 2 does not allow Finland");
     expect((await s.contracts.registry.lot(FREE)).siteId).to.equal(2n);
@@ -94,6 +96,14 @@ describe("a lot changes its site or its operator", () => {
     await send(s.as(operator).registry.passLot(FREE, s.alice));
     await run(operator, `pass --lot 3 --to ${s.alice.address}`);
     expect(await s.contracts.leases.payeeOf(2)).to.equal(s.alice.address);
+  });
+
+  it("pass stops for an address that was never used, and retire for a leased lot", async () => {
+    const pass = `pass --lot 3 --to 0x${"12".repeat(20)}`;
+    expect(await run(operator, pass, 1)).to.include("--accept-unused-address");
+    await run(operator, `${pass} --accept-unused-address --dry-run`);
+    expect(await run(operator, "retire --lot 3", 1)).to.match(/Lease 2 has this lot.*--accept-broken-lease/);
+    await run(operator, "retire --lot 3 --accept-broken-lease");
   });
 
   it("rebond cancels the notice for a bond", async () => {

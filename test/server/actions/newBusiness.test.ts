@@ -205,7 +205,10 @@ describe("a deployment of 0.10.0", function () {
     await s.done(operator, pledging);
     await s.done(operator, `${drafting()} --dry-run`);
     await s.done(sponsor, `sponsor start-funding --facility ${facility}`);
-    await s.done(sponsor, `sponsor draw --lot ${FREE} --facility ${facility} --amount 1000`);
+    await s.done(
+      sponsor,
+      `sponsor draw --lot ${FREE} --facility ${facility} --amount 1000 --pay sponsor --accept-breach`,
+    );
     expect(await s.contracts.registry.lienHolder(FREE)).to.equal(facility);
 
     await fund({ provider: s.provider, addresses }, lessees[0]!, addresses.leases, 1000n * USD);

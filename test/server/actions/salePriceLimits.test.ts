@@ -1,8 +1,8 @@
 import {
+  demandKnownPrice,
   lowPriceWarnings,
   movedSaleOf,
   unpaidPriceWarnings,
-  usualPriceAssets,
 } from "../../../server/actions/operator/salePrice.ts";
 import type { Warning } from "../../../server/actions/risks.ts";
 import type { Dossier } from "../../../server/actions/sponsor/dossier.ts";
@@ -57,27 +57,19 @@ function offer(changes: Partial<Record<keyof Advance, number>> = {}) {
   const texts = Object.fromEntries(amounts.map(([name, dollars]) => [name, String(BigInt(dollars) * USD)]));
   return { advance: { facility: at("facility"), ownership: "purchase", advanceBps: 10_000, ...texts } };
 }
-const listTexts = (warnings: readonly Warning[]) => warnings.map(({ level = "tells", en }) => `${level}: ${en}`);
+const listTexts = (warnings: readonly Warning[]) => warnings.map(({ en }) => en);
 
 describe("the limits of a lot's sale price", () => {
   describe("for a draw without an amount", () => {
-    const check = casesOf(USUAL, ({ context, answers }) =>
-      usualPriceAssets(context, answers["advance"] as Advance, 1n),
-    );
-    const short = offer({ escrowAssets: 400, advanceAssets: 350 });
-    check("takes the whole limit if money is left for the other lots", offer({ escrowAssets: 651 }), "600000000");
-    check("shares by the limits if only the reserve would be left", offer({ escrowAssets: 650 }), "360000000");
-    check("leaves nothing for a lot that is paid", { ...short, ...SECOND_DRAWN }, "300000000");
-    check("takes all for the last lot", { ...short, "facility.missingLotCount": 1n }, "350000000");
-    check(
-      "counts an earlier draw on the lot towards its share",
-      {
-        ...offer({ escrowAssets: 300, advanceAssets: 250, drawnAssets: 100 }),
-        ...SECOND_DRAWN,
-        "facility.missingLotCount": 1n,
-      },
-      "200000000",
-    );
+    const check = casesOf(USUAL, async ({ context, answers }) => {
+      await demandKnownPrice(context, answers["advance"] as Advance, 1n, context.asset);
+      return "known";
+    });
+    const short = offer({ escrowAssets: 1_049 });
+    check("knows it if the raise pays each lot its limit", offer(), "known");
+    check("does not guess it if a token is missing", short, "Operator_UnknownPrice");
+    check("counts nothing for a lot that is paid", { ...offer({ escrowAssets: 750 }), ...SECOND_DRAWN }, "known");
+    check("knows it for the last lot", { ...short, "facility.missingLotCount": 1n }, "known");
   });
 
   describe("for a draw's warning", () => {
@@ -87,20 +79,16 @@ describe("the limits of a lot's sale price", () => {
         await lowPriceWarnings(context, answers["advance"] as Advance, 1n, answers["assets"] as bigint, unit),
       );
     });
-    check(
-      "asks if a whole token is missing",
-      {},
-      /^asks: .* for 599\.00 USD, .* provides for 600\.00 USD\. What is not/,
-    );
+    check("says if a whole token is missing", {}, /for 599\.00 USD, .* provides for 600\.00 USD\. What is not/);
     check("takes less than that for rounding", { assets: 599n * USD + 1n }, "");
     check("measures that by the facility's own token", { unit: { decimalCount: 18 } }, "");
     check("names the cause of a lowered limit", offer({ limitAssets: 599 }), /600\.00 USD\. Downtime/);
-    check("does not ask for money that an earlier lot has got", { ...SECOND_DRAWN, assets: 550n * USD }, "");
-    check("asks for the rest of it", { ...SECOND_DRAWN, assets: 549n * USD }, /^asks: .* at least 550\.00 USD/);
+    check("does not count money that an earlier lot has got", { ...SECOND_DRAWN, assets: 550n * USD }, "");
+    check("counts the rest of it", { ...SECOND_DRAWN, assets: 549n * USD }, /at least 550\.00 USD/);
     check(
-      "only tells of money that the lot's cost does not allow to be drawn",
+      "tells of money that the lot's cost does not allow to be drawn",
       { ...raising(351n * USD), assets: 600n * USD },
-      /^tells: .* Another 1\.00 USD was raised/,
+      /Another 1\.00 USD was raised/,
     );
     check("leaves out a loan", { advance: { ...offer().advance, ownership: "loan" } }, "");
   });

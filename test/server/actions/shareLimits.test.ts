@@ -164,7 +164,7 @@ describe("the limits of a preview for shares", () => {
     check(
       "stops before a debt above its shares' value joins the successor's own collateral",
       { ...position({ collateralShares: 1n, borrowShares: 10n ** 12n }), "price.price": 1n },
-      "recover(lost), debt, far price, asks",
+      "recover(lost), debt, stops: unbackedLoan, asks",
     );
     check("takes over income without collateral", { "markets.claimableIncome": 1n }, "recover(lost), income, asks");
     check(

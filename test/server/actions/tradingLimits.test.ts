@@ -334,7 +334,7 @@ describe("the limits of a trade's preview", () => {
     const SOLD = "approve(exchange 10000), fill(10000 9993 me)";
     const skipping = { "senior.canReceive": by({ first: false }, true) };
     checkTrade("asks for no consent if nothing is skipped", {}, SOLD);
-    checkTrade("asks for it after a skipped order", skipping, `${SOLD}, skipped, ticks`);
+    checkTrade("only tells of a skipped order", skipping, `${SOLD}, skipped`);
     checkTrade("trades nothing if the rest is too little", { ...skipping, wanted: 10_001n }, "Invest_NotFillable");
     const withSecond = (changes: object) => ({ wanted: 20_000n, "senior.balanceOf": 20_000n, second: changes });
     checkTrade("fills two orders", withSecond({}), /fill.*fill/);
@@ -428,7 +428,7 @@ describe("the limits of a trade's preview", () => {
       "exchange.filledShares": 10n,
       trade: "order",
     };
-    const KNOWN = { revives: /lacks an allowance/, unread: /No order book was read/ };
+    const KNOWN = { unread: /No order book was read/ };
     const check = casesOf(usual, async ({ context, answers }) => {
       const held = { token: at("senior"), symbol: "A", decimalCount: 0, units: (answers["held"] ?? 1_000n) as bigint };
       const approval = await exchangeApproval(context, held, 100n, answers["trade"] as "order");
@@ -438,9 +438,9 @@ describe("the limits of a trade's preview", () => {
     check("adds a new order to what is open", {}, "approve(exchange 150)");
     check("says nothing of an order that is just covered", { "senior.allowance": 50n }, "approve(exchange 150)");
     check(
-      "asks before it revives one, and counts only its allowance",
+      "stops before it revives one, and counts only its allowance",
       { "senior.allowance": 49n },
-      "approve(exchange 149), revives, asks",
+      "approve(exchange 149), stops: oldOrders",
     );
     for (const status of ["MakerShort", "MayNotTransfer"] as const)
       check(`counts an order in ${status}`, { ...open({}, status), ...statusOf(status) }, "approve(exchange 150)");

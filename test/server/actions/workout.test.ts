@@ -46,7 +46,10 @@ describe("a deal in trouble", () => {
     expect(said).to.include("SELLING").and.include("at most 150,000.00").and.include(s.cast.sponsor.address);
     expect(said).to.match(new RegExp(`Offered to\\W+facility .+, ${await s.contracts.registry.lienOfferedTo(3)}`));
     expect(said).not.to.match(/Lien released|if it is not repaid/);
-    await w.run(s.cast.sponsor, "operator draw --lot 3");
+    expect(await w.run(s.cast.sponsor, "operator draw --lot 3", 1)).to.match(/--pay operator .* --pay sponsor/);
+    const hadAssets = await s.coinOf(s.cast.sponsor).balanceOf(s.cast.sponsor);
+    await w.run(s.cast.sponsor, "operator draw --lot 3 --pay sponsor");
+    expect(await s.coinOf(s.cast.sponsor).balanceOf(s.cast.sponsor)).to.equal(hadAssets + 150_000n * USD);
     expect(await w.run(s.cast.operator, "operator release --lot 3", 1)).to.include("buy it in its auction");
   });
 
@@ -75,9 +78,7 @@ describe("a deal in trouble", () => {
     ]);
     expect(await w.run(s.alice, "invest subscribe --class 1 --amount 1", 1)).to.include("only its borrower");
     await w.fund();
-    expect(await w.run(s.cast.operator, "operator draw --lot 3 --amount 150000 --dry-run")).to.include(
-      "raise will fail",
-    );
+    expect(await w.run(s.cast.operator, "operator draw --lot 3 --amount 150000", 1)).to.include("raise would fail");
     for (let count = 0; count < 2; count++) await w.run(s.cast.operator, "operator draw --lot 3");
     expect(await w.facility().drawnAssets(FREE)).to.equal(100_000n * USD);
   });

@@ -174,7 +174,18 @@ describe("a lot of H100, listed by UUID and serial", function () {
 
     const coin = as(sponsor).classToken(deployment.addresses.asset);
     const heldAssets = await coin.balanceOf(sponsor.address);
-    const draw = async () => await runAs(sponsor, "operator", "draw", "--amount", String(COST), ...collateral);
+    const draw = async () =>
+      await runAs(
+        sponsor,
+        "operator",
+        "draw",
+        "--amount",
+        String(COST),
+        "--pay",
+        "sponsor",
+        "--accept-breach",
+        ...collateral,
+      );
     const drawnAssets = String(COST_ASSETS);
     expect(await draw()).to.include({ drawnAssets, withdrawnAssets: drawnAssets });
     expect(await draw(), "again").to.include({ drawnAssets, withdrawnAssets: "0" });

@@ -54,7 +54,7 @@ describe("a deal that is closed before the first report", () => {
       address,
       asset: stage.world.deployment.addresses.asset,
     });
-    expect(verdictOf(plan)).to.deep.equal({ stops: [], asks: false, statements: [] });
+    expect(verdictOf(plan)).to.deep.equal({ stops: [], asks: false });
     return plan.warnings!.slice(0, -1).map(({ en }) => en);
   };
 

@@ -183,7 +183,7 @@ describe("the guides' commands", function () {
     await done(operator, `operator pledge --lot ${FREE} --facility ${address}`);
     await done(sponsor, `sponsor start-funding --facility ${address}`);
     const before = await s.coinOf(operator).balanceOf(operator);
-    await done(sponsor, `sponsor draw --lot ${FREE} --pay-operator`);
+    await done(sponsor, `sponsor draw --lot ${FREE} --pay operator`);
     await done(sponsor, `sponsor start-performing --facility ${address}`);
     expect(await s.coinOf(operator).balanceOf(operator)).to.equal(before + 200_000n * USD);
   }
