@@ -29,7 +29,7 @@ const READING = [
 const SIGNED_ELSEWHERE = ["multisig check", "operator agents"];
 
 function isReading(verb: Command): boolean {
-  const name = `${verb.parent!.name()} ${verb.name()}`;
+  const name = `${verb.parent?.name() ?? ""} ${verb.name()}`;
   if (!verb.options.some(({ long }) => long === "--gas-key")) return !SIGNED_ELSEWHERE.includes(name);
   return READING.includes(name) && verb.getOptionValue("apply") !== true;
 }
@@ -39,7 +39,7 @@ export function withPortalDefault(command: Command): Command {
   command.commands.forEach(withPortalDefault);
   const deployment = command.options.find(({ long, mandatory }) => long === "--deployment" && mandatory);
   if (deployment === undefined) return command;
-  markRequired(deployment.makeOptionMandatory(false), "--api");
+  markRequired(deployment.makeOptionMandatory(false), ...(isReading(command) ? ["--api"] : []));
   needing.add(command);
   if (command.options.some(({ long }) => long === "--api")) return command;
   // The value has another name, because a verb that finds `api` among its options asks the portal for more.

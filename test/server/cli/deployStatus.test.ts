@@ -305,12 +305,12 @@ describe("rackbond deploy status", () => {
         expect(warned[0]).to.contain(name);
     });
 
-    it("says nothing of a market that the risk manager has yet to create, but warns of one that exists", async () => {
-      const place = world.deployment.facilities[0]!;
-      const markets = [...place.markets, { ...place.markets[0]!, id: `0x${"12".repeat(32)}` }];
-      const atPortal = { facilities: [{ ...place, markets }] };
-      const { warned } = await compare({ facilities: [{ ...place, markets: [] }] }, atPortal);
-      expect(warned.join()).to.contain(place.markets[0]!.id).and.not.contain("0x1212");
+    it("says nothing of a market that the risk manager has yet to create", async () => {
+      const place = { address: other, classTokens: [], prices: [], markets: [] };
+      const terms = { loanToken: other, collateralToken: other, oracle: other, irm: other, lltv: "1" };
+      const markets = [{ id: `0x${"12".repeat(32)}`, ...terms }];
+      const { failed, warned } = await compare({ facilities: [place] }, { facilities: [{ ...place, markets }] });
+      expect([...failed, ...warned]).to.deep.equal([]);
     });
 
     it("warns of another id, and says nothing of the order and the case of addresses", async () => {

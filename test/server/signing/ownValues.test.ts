@@ -2,9 +2,8 @@ import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect } from "chai";
-import { Wallet, id } from "ethers";
+import type { Wallet } from "ethers";
 
-import { addLaterFacilities } from "../../../server/cli/laterFacilities.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { AUTHORITY_ROLES } from "../../../server/protocol/roles.ts";
@@ -46,7 +45,7 @@ describe("a command on a public chain", function () {
         `credential sign --holder ${STRANGER.address} --country Japan --category Professional`,
         `operator borrow --lot ${FREE} --apply`,
         `operator agents --lot ${FREE}`,
-        `multisig check ${id("batch")}`,
+        "multisig check --safe-file batch.json",
         `attest --lot ${FREE} --identities none --as ${s.bob.address}`,
       ])
         await expectRefused(s.alice, line, "name it with --deployment", NO_FILE);
@@ -67,33 +66,16 @@ describe("a command on a public chain", function () {
     });
   });
 
-  describe("with a file that is older than the facility", () => {
-    const add = async () =>
-      (await addLaterFacilities({ ...s.deployment, facilities: [] }, s.provider, s.url)).facilities;
-    const giveCreation = (roleId: bigint | number) => {
-      const { selector } = s.contracts.markets.interface.getFunction("createMarket");
-      return send(authority().setTargetFunctionRole(s.deployment.addresses.markets, [selector], roleId));
-    };
+  it("finds a facility that is newer than its file on the chain, although the portal hides it", async () => {
+    s.write("older.json", { ...s.deployment, facilities: [] });
+    serving({ facilities: [] });
+    const line = `invest transfer --class RB1A --shares 1 --to ${s.bob.address} --dry-run`;
+    await s.done(s.alice, line, { RACKBOND_DEPLOYMENT: "older.json" });
+  });
 
-    it("finds the facility on the chain, although the portal hides it", async () => {
-      s.write("older.json", { ...s.deployment, facilities: [] });
-      serving({ facilities: [] });
-      const line = `invest transfer --class RB1A --shares 1 --to ${s.bob.address} --dry-run`;
-      await s.done(s.alice, line, { RACKBOND_DEPLOYMENT: "older.json" });
-    });
-
-    it("takes only markets that exist, with the chain's terms, and only while the risk manager alone creates them", async () => {
-      const real = s.deployment.facilities[0]!;
-      expect(real.markets).to.not.have.length(0);
-      const markets = [...real.markets, { ...real.markets[0]!, id: id("not created") }];
-      const named = { ...real, markets: markets.map((one) => ({ ...one, oracle: STRANGER.address })) };
-      serving({ facilities: [named, { ...named, address: STRANGER.address }] });
-      await giveCreation(AUTHORITY_ROLES.indexOf("risk"));
-      const { address, classTokens } = real;
-      expect(await add()).to.deep.equal([{ address, classTokens, prices: [], markets: real.markets }]);
-      await giveCreation(await authority().PUBLIC_ROLE());
-      expect((await add())[0]!.markets).to.deep.equal([]);
-    });
+  it("takes the oracles for a changed list from the portal's cards, also with a file", async () => {
+    s.lie({ changes: { "GET /v1/oracles": () => ({ cards: null }) }, redirect: () => "/v1/gate" });
+    await expectRefused(s.cast.operator, `operator replace --lot ${FREE} --old A --serial B`, "no list of oracles");
   });
 
   it("certifies only the country and the category that the provider states", async () => {

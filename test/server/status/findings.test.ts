@@ -2,7 +2,7 @@ import { expect } from "chai";
 
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { PUBLIC_ROLE_ID } from "../../../server/protocol/restricted.ts";
-import { differenceFindings } from "../../../server/status/differences.ts";
+import { differenceFindings, findUncreatedMarkets } from "../../../server/status/differences.ts";
 import type { Finding } from "../../../server/status/findings.ts";
 import { checkKeepers } from "../../../server/status/keepers.ts";
 import { newestReportOf, portalFinding } from "../../../server/status/portal.ts";
@@ -43,6 +43,14 @@ describe("a portal's deployment beside the user's file", () => {
       listing({ markets: [{ ...facility!.markets[0], [term]: "1" }] }),
       /^warn: .* in the market 0x\w+$/,
     );
+
+  it("may list a market that the file lacks only until it is created", async () => {
+    const find = (lastUpdateAt: bigint) =>
+      findUncreatedMarkets({ ...OWN, ...listing({ markets: [] }) } as Deployment, OWN, {
+        contracts: { markets: { market: () => Promise.resolve({ lastUpdateAt }) } },
+      } as never);
+    expect([await find(0n), await find(1n)]).to.deep.equal([facility!.markets.map(({ id }) => id), []]);
+  });
 
   const replacing = (name: string) => ({
     ...naming({ faults: at("newFaults") }),

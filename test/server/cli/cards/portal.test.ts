@@ -7,7 +7,9 @@ import { Wallet, concat, id } from "ethers";
 
 import { pointOf } from "../../../../server/attestation/nodekey.ts";
 import { readAgentSettings } from "../../../../server/cli/agent/settingsFile.ts";
-import { contractsAt } from "../../../../server/protocol/contracts.ts";
+import { addLaterFacilities } from "../../../../server/cli/laterFacilities.ts";
+import { ROLES } from "../../../../server/deploy/governance.ts";
+import { contractsAt, send } from "../../../../server/protocol/contracts.ts";
 import type { Deployment } from "../../../../server/protocol/deployment.ts";
 import type { OracleCard } from "../../../../server/protocol/oracleCards.ts";
 import { runHere } from "../../../worlds/commands.ts";
@@ -145,6 +147,26 @@ describe("a user's commands, with only a portal and a node", () => {
     }
     writeFileSync(file, `${readFileSync(file, "utf8")}RACKBOND_AGENT_ORACLES=https://typo.example\n`);
     expect(() => readAgentSettings(file)).to.throw(/agent\.env:\d+: this is no setting/);
+  });
+
+  it("add to a file only markets that exist, on the chain's terms, and while the risk manager alone creates them", async () => {
+    const { deployment, provider } = world;
+    const { authority, markets: lending } = contractsAt(deployment.addresses, world.cast.admin.connect(provider));
+    const { selector } = lending.interface.getFunction("createMarket");
+    const addWith = async (roleId: bigint) => {
+      await send(authority.setTargetFunctionRole(deployment.addresses.markets, [selector], roleId));
+      return (await addLaterFacilities({ ...deployment, facilities: [] }, provider, portal.url)).facilities;
+    };
+    const real = deployment.facilities[0]!;
+    const { address, classTokens, markets } = real;
+    expect(markets).to.not.have.length(0);
+    const all = [...markets, { ...markets[0]!, id: id("not created") }];
+    const named = { ...real, markets: all.map((one) => ({ ...one, oracle: STRANGER.address })) };
+    served.deployment = { ...deployment, facilities: [named, { ...named, address: STRANGER.address }] };
+    const place = { address, classTokens, prices: [] };
+    expect(await addWith(await authority.PUBLIC_ROLE())).to.deep.equal([{ ...place, markets: [] }]);
+    expect(await addWith(ROLES.RISK.roleId)).to.deep.equal([{ ...place, markets }]);
+    expect(await addLaterFacilities(deployment, provider, portal.url)).to.deep.equal(deployment);
   });
 
   describe("while oracles are absent", () => {
