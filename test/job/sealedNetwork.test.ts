@@ -139,7 +139,7 @@ describe("sealed agents and oracles as processes", function () {
   /** Audits both hours from one oracle, and returns the number of device-hours that a viewing key opens. */
   async function openedCount(who: string, n: number): Promise<number> {
     const source = `--deployment deployment.json --files ${oracles[n]!.url} --allow-private`;
-    await run(`audit ${source} --viewing-key ${who}.keys --opened ${who}-${n}.csv`);
+    await run(`audit ${source} --viewing-key ${who}.keys --opened ${who}-${n}.csv --accept-partial`);
     return (
       readFileSync(at(`${who}-${n}.csv`), "utf8")
         .trim()

@@ -33,7 +33,7 @@ export function addBorrow(command: Command): void {
     .option("--apply", "submit the loan to the issuer, with this key as its sponsor")
     .addOption(apiOption("needed with --apply"))
     .action((options: BorrowOptions, own: Command) => (options.apply === true ? apply : show)(options, own));
-  withAccepting(withListSources(borrow), "uncompared");
+  withAccepting(withListSources(borrow), "uncompared", "inDefault");
 }
 
 async function proposed(context: KeyContext, options: BorrowOptions): Promise<Proposal> {

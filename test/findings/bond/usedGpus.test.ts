@@ -147,7 +147,7 @@ describe("A GPU that another lot lists", function () {
   const audit = async (folder = join(w.folder, "published"), api?: string) =>
     await requireRegistered(
       { lot: "2", files: [folder], out: w.folder, api } as never,
-      { contracts: context.contracts, pointOf: () => POINT } as never,
+      { ...context, pointOf: () => POINT } as never,
       lists.get(await rootOf(2))!,
       [],
     );
@@ -360,7 +360,6 @@ describe("A GPU that another lot lists", function () {
       "operator swap --lot 2 --devices sold.csv",
       `operator register --devices sold.csv --site 2 --model ${MODEL} --cost 30000 --commissioned 2026-01-01`,
     ];
-    const GOVERN = `govern call registry.attest 2 2 2027-01-01 ${id("seen")}`;
     const server = createServer(({ url: path = "" }, response) => {
       response.statusCode = path.endsWith(root) ? 200 : 404;
       response.end([...identityLines(boards.slice(path.startsWith("/short") ? 1 : 0)), ""].join("\n"));
@@ -412,9 +411,9 @@ describe("A GPU that another lot lists", function () {
           .and.contain("--oracles <");
     });
 
-    for (const line of [...INTAKES, "operator bond --lot 2", "operator correct --lot 2 --cost 50000", GOVERN])
-      it(`makes ${line.split(" ")[1]} ask a person who names no server, but not a script`, async () => {
-        const by = line === GOVERN ? w.cast.auditor : w.cast.operator;
+    for (const line of [...INTAKES, "operator bond --lot 2", "operator correct --lot 2 --cost 50000"])
+      it(`makes ${line.split(" ")[1]} ask a person who names no server on a local chain, but not a script`, async () => {
+        const by = w.cast.operator;
         const sentCount = await w.provider.getTransactionCount(by);
         const real = Object.getOwnPropertyDescriptor(process, "stdin")!;
         const { said } = await run(line, by, {}, (name) => {
@@ -428,10 +427,12 @@ describe("A GPU that another lot lists", function () {
       });
   });
 
-  it("may hide in a withheld list, which delays a first attestation but no repair", async () => {
+  it("may hide in a withheld list, which delays a first attestation and a repair, but no renewal", async () => {
     await play("attest 1");
-    await rejects(audit(w.folder), /Audit_NoFile/);
-    await play("attest 2, repair 2");
+    await rejects(audit(w.folder), /Attestation_ListWithheld/);
+    await play("attest 2");
     await audit(w.folder);
+    await play("repair 2");
+    await rejects(audit(w.folder), /Attestation_ListWithheld/);
   });
 });

@@ -14,6 +14,7 @@ import { nodeKeyHash } from "../../../server/protocol/telemetry/identity.ts";
 import { identityLine, namedIdentityRoot } from "../../../server/protocol/telemetry/identityTree.ts";
 import { nodeKeyOf } from "../../../world/cast.ts";
 import { runHere } from "../../worlds/commands.ts";
+import { writeKeystore } from "../../worlds/keystores.ts";
 import { START_AT, startRunning, startWorld } from "../../worlds/withProgram.ts";
 import { DEVICE_3, NONCE, OVERALL, attestationService } from "../protocol/attestationBench.ts";
 
@@ -80,8 +81,23 @@ export async function startAttesting() {
     return { lotId, ...list };
   };
 
+  let isPublic = false;
+  /** Gives the chain a public id while `work` runs, and with `money` "real" a token that is not the test one. */
+  const inPublic = async <T>(money: "test" | "real", work: () => Promise<T>): Promise<T> => {
+    const { asset } = deployment.addresses;
+    const code = await provider.getCode(asset);
+    const become = async (chainId: number, assetCode: string) => {
+      await provider.send("anvil_setCode", [asset, assetCode]);
+      await provider.send("anvil_setChainId", [chainId]);
+      write("public.json", JSON.stringify({ ...deployment, chainId }));
+      isPublic = chainId !== deployment.chainId;
+    };
+    await become(11_155_111, money === "real" ? `${code}00` : code);
+    return await work().finally(() => become(deployment.chainId, code));
+  };
+
   const run = async (...words: string[]) => {
-    const key = `plain:${cast.auditor.privateKey}`;
+    const key = isPublic ? writeKeystore(folder, cast.auditor) : `plain:${cast.auditor.privateKey}`;
     const place = { RACKBOND_RPC_URL: world.rpcUrl, RACKBOND_DEPLOYMENT: "public.json", RACKBOND_API: program.apiUrl };
     const outcome = await runHere(folder, { ...place, RACKBOND_GAS_KEY: key, RACKBOND_AUDITOR_KEY: key }, words);
     return { ...outcome, text: outcome.out + outcome.said };
@@ -171,6 +187,7 @@ export async function startAttesting() {
     bypassing,
     trueSite,
     ways,
+    inPublic,
     stop,
     listOf,
     newList,

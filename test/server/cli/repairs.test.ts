@@ -1,3 +1,5 @@
+import { rejects } from "node:assert/strict";
+
 import { expect } from "chai";
 import { id } from "ethers";
 
@@ -23,16 +25,17 @@ describe("the preview of a repair", () => {
     expect(await s.swap("--as-listed --dry-run")).to.contain("GPUs that keep reporting: 0 of 8");
   });
 
-  it("says that it is unknown what stops if no source has the registered list", async () => {
-    const said = await s.run(`operator swap --lot 1 --devices ${s.exportList()} --publish elsewhere --dry-run`);
-    expect(said).to.contain("GPUs that keep reporting: unknown").and.contain("in the order of the file");
+  it("is refused if no source has the registered list, unless the file's order is wanted", async () => {
+    const line = `operator swap --lot 1 --devices ${s.exportList()} --publish elsewhere --dry-run`;
+    await rejects(s.run(line), /add --as-listed/);
+    expect(await s.run(`${line} --as-listed`)).to.contain("GPUs that keep reporting: unknown");
   });
 
   it("takes no further name of a GPU from a source, because the root does not vouch for it", async () => {
     const lines = s.readFile("published/lot-1/identities.ndjson").replace("}", ',"serial":"1655225000081"}');
     const source = await serve((_, response) => response.end(lines));
     try {
-      const flags = `--publish elsewhere --oracles ${source.url} --allow-private --dry-run`;
+      const flags = `--publish elsewhere --oracles ${source.url} --allow-private --as-listed --dry-run`;
       const said = await s.run(`operator swap --lot 1 --devices ${s.exportList()} ${flags}`);
       expect(said).to.contain("did not give the identities").and.contain("GPUs that keep reporting: unknown");
     } finally {

@@ -73,9 +73,10 @@ describe("What an operator states of a lot", () => {
       expect((await stage.dialog(lot, ["H100", "NVIDIA A100"])).text).to.include("Inventory_OtherModel");
     });
 
-    it("is all named as unchecked by attest without a chain", async () => {
-      const { code, said } = await runHere(stage.world.folder, {}, await stage.vendorArguments(await stage.register()));
-      expect([code, said.includes("Nothing that the operator registered was checked")], said).to.deep.equal([0, true]);
+    it("gets no call from attest without a chain, which can compare nothing", async () => {
+      const words = [...(await stage.vendorArguments(await stage.register())), "--json"];
+      const { out } = await runHere(stage.world.folder, {}, words);
+      expect(JSON.parse(out)).to.include({ deviceCount: 2, verb: null, data: null });
     });
   });
 
@@ -154,22 +155,26 @@ describe("auditor reserves", () => {
   before(async () => void (stage = await startAttesting()));
   after(() => stage.stop());
 
-  it("warns of each attested or pledged lot that contradicts its registration, and keeps its exit code", async () => {
-    expect((await stage.run("auditor", "reserves")).out).to.include(
-      "2 attested lots; contradicting the registration: 0; list not read: 0",
-    );
+  it("fails for each attested or pledged lot that it cannot check, or that contradicts its registration", async () => {
+    const codes = async () => [
+      (await stage.run("auditor", "reserves")).code,
+      (await stage.run("auditor", "reserves", "--accept-partial")).code,
+    ];
+    expect(await codes()).to.deep.equal([0, 0]);
     const short = await stage.register({ gpuCount: 256 });
     const early = await stage.register(FUTURE);
     const hidden = await stage.register({}, stage.newList(2), false);
     const revoked = await stage.register({ gpuCount: 8, commissionedAt: 2n ** 64n - 1n });
-    for (const lot of [short, early, hidden, revoked, await stage.register()]) await stage.bypass(lot);
+    await stage.bypass(hidden);
+    expect(await codes()).to.deep.equal([1, 0]);
+    for (const lot of [short, early, revoked, await stage.register()]) await stage.bypass(lot);
     await stage.pledge(short, stage.operator.address);
     await stage.pledge(revoked, stage.facility);
     await send(stage.bypassing.revokeAttestation(revoked.lotId, 1));
     await stage.register({ gpuCount: 256, ...FUTURE });
 
-    const { code, out } = await stage.run("auditor", "reserves");
-    expect(code, out).to.equal(0);
+    expect(await codes()).to.deep.equal([1, 1]);
+    const { out } = await stage.run("auditor", "reserves");
     expect(out)
       .to.include(`registry.revokeAttestation ${short.lotId} 1`)
       .and.include(`It is pledged to the facility ${stage.facility}`)

@@ -1,5 +1,5 @@
 import { rejects } from "node:assert/strict";
-import { existsSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect } from "chai";
@@ -7,17 +7,14 @@ import { id } from "ethers";
 
 import type { ActionContext, Call } from "../../../server/actions/action.ts";
 import { planInventory } from "../../../server/actions/auditor/inventory.ts";
-import { demandReportRoom, inventoriedBy } from "../../../server/actions/auditor/reportRoom.ts";
+import { demandReportRoom } from "../../../server/actions/auditor/reportRoom.ts";
 import { unitOf } from "../../../server/actions/stablecoin/wallet.ts";
-import { INTERFACES, contractsAt } from "../../../server/protocol/contracts.ts";
-import { batchText } from "../../../server/protocol/safe.ts";
+import { contractsAt } from "../../../server/protocol/contracts.ts";
 import { RETIRED_SEC } from "../../../server/protocol/telemetry/lotList.ts";
 import { castOf } from "../../../world/cast.ts";
 import { startCopy, type OwnSite, type Site } from "../../worlds/chain.ts";
-import { runHere } from "../../worlds/commands.ts";
 import { inventoryOf, lotsOf, registryCalls } from "../../worlds/crowded.ts";
 import { deployOn } from "../../worlds/deployed.ts";
-import { writeKeystore } from "../../worlds/keystores.ts";
 
 // Nodes take no report of more than 508 lots, so one attestation too many stopped the meters of every deal.
 
@@ -64,17 +61,6 @@ describe("Attesting on a public network with 249 attested lots of 353", () => {
   const attesting = (...lots: number[]) => lots.map(registryCalls(context.deployment).attest);
   const fill = (lastLot: number) => sendAll(site, auditor, attesting(...lotsOf(250, lastLot)));
   const roomFor = (...lots: number[]) => demandReportRoom(context, lots.map(BigInt));
-  const run = (...args: string[]) => {
-    const key = writeKeystore(site.folder, auditor);
-    const variables = { RACKBOND_DEPLOYMENT: "deployment.json", RACKBOND_GAS_KEY: key, RACKBOND_AUDITOR_KEY: key };
-    return runHere(site.folder, { ...variables, RACKBOND_RPC_URL: site.chain.url }, args);
-  };
-  const SAFE = ["--as", auditor.address, "--safe-file", "batch.json", "--session", "session.json"];
-  const expectRefused = async (...args: string[]) => {
-    const { code, said } = await run(...args);
-    expect(said).to.include("351 lots into each hourly report").and.include("(Attest_ReportFull)");
-    expect([code, existsSync(join(site.folder, "batch.json"))]).to.deep.equal([1, false]);
-  };
 
   it("warns from the 251st lot and refuses the 351st, counting each lot of a batch once", async () => {
     expect(await roomFor(250, 250, 1)).to.deep.equal([]);
@@ -99,7 +85,6 @@ describe("Attesting on a public network with 249 attested lots of 353", () => {
     await sendAll(site, auditor, [await revokeAttestation.populateTransaction(2, 1), higher]);
     await sendAll(site, admin, [await swapDevices.populateTransaction(3, id("other boards"))]);
     expect(await roomFor(1, 2, 3)).to.deep.equal([]);
-    expect(inventoriedBy(context, higher)).to.equal(undefined);
     await rejects(roomFor(352), /352 lots/);
   });
 
@@ -117,45 +102,5 @@ describe("Attesting on a public network with 249 attested lots of 353", () => {
     await site.provider.send("evm_mine", [goneAt]);
     expect((await roomFor(351))[0]!.en).to.include("350 lots");
     await rejects(roomFor(351, 352), /351 lots/);
-  });
-
-  it("is refused by govern, with each of the registry's verbs and in a batch", async () => {
-    await fill(349);
-    const { authority } = INTERFACES;
-    const parts = attesting(350, 351).map(({ to, data }) => authority.encodeFunctionData("execute", [to, data]));
-    const both = {
-      to: context.deployment.addresses.authority,
-      data: authority.encodeFunctionData("multicall", [parts]),
-    };
-    writeFileSync(
-      join(site.folder, "both.json"),
-      batchText({ chainId: CHAIN_ID, from: auditor.address, calls: [both] }),
-    );
-    await expectRefused("govern", "send", "both.json");
-    const call = (verb: string, lot: string) => [
-      "govern",
-      "call",
-      `registry.${verb}`,
-      lot,
-      "1",
-      "4000000000",
-      id("list"),
-    ];
-    expect((await run(...call("attest", "350"), "--dry-run")).said).to.include("will have 350 lots");
-    await sendAll(site, auditor, attesting(350));
-    const seen = JSON.stringify({ identityRoot: inventoryOf(351).identityRoot, siteId: 1, changeCount: 0 });
-    for (const verb of ["attest", "renew"]) {
-      await expectRefused(...call(verb, "351"));
-      await expectRefused(...call(`${verb}Seen`, "351"), seen, ...SAFE);
-    }
-  });
-
-  it("is refused by attest --with-inventory, which without a chain says that it cannot tell", async () => {
-    await fill(350);
-    const args = ["attest", "--lot", "351", "--identities", "boards", "--out", "evidence", "--with-inventory"];
-    await expectRefused(...args, ...SAFE);
-    await expectRefused(...args);
-    expect((await run(...args.slice(0, -1))).said).not.to.include("hourly report");
-    expect((await runHere(site.folder, {}, args)).said).to.include("unknown whether the hourly reports have room");
   });
 });

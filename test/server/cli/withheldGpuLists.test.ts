@@ -1,3 +1,6 @@
+import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
+
 import { expect } from "chai";
 
 import { send } from "../../../server/protocol/contracts.ts";
@@ -73,7 +76,7 @@ describe("while a portal withholds the list of another lot", function () {
     expect(outcomes.map(({ said }) => said.includes("Attestation_ListWithheld"))).to.deep.equal([true, true]);
   });
 
-  it("valid evidence is renewed, and a facility's lot is attested after a lapse or a repair", async () => {
+  it("valid evidence is renewed, and a facility's lot after a lapse, but its new list takes a flag", async () => {
     const [hidden, valid] = [await stage.register(), await stage.register()];
     for (const lot of [hidden, valid]) await stage.bypass(lot, 1);
     const { serials, lapse } = makeTwoNames(stage);
@@ -85,6 +88,16 @@ describe("while a portal withholds the list of another lot", function () {
     };
     await expectAccepted(valid);
     await expectAccepted(financed);
-    await expectAccepted(await stage.swap(financed, stage.newList(2)));
+    const repaired = await stage.swap(financed, stage.newList(2));
+    await without(hidden, async (url) => {
+      const words = await stage.vendorArguments(repaired);
+      const vendor = await stage.run(...words.with(words.indexOf("--files") + 1, url), "--api", url);
+      for (const { code, said } of [vendor, await stage.inventory(repaired, "--api", url)])
+        expect([code, said.includes("add --accept-uncompared")], said).to.deep.equal([1, true]);
+      const { out } = await stage.inventory(repaired, "--api", url, "--accept-uncompared", "--json");
+      const { file } = JSON.parse(out) as { file: string };
+      expect(readFileSync(resolve(stage.world.folder, file), "utf8")).to.include('"accepted":[{"loss":"uncompared"');
+    });
+    expect(await stage.registry.evidenceClass(repaired.lotId)).to.equal(1n);
   });
 });

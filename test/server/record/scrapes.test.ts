@@ -320,8 +320,9 @@ describe("the service record of a lot, from scrapes to the audit", () => {
         expect(items[1]).to.include({ month: "2025-12", unknownHourCount: 6, service: null, load: null });
         expect(items[0]!.service).to.deep.equal(items[2]!.service);
         const { code, out, saved } = await audit(1, url);
-        expect([code, saved], out).to.deep.equal([0, await readCsv(1)]);
-        expect(out).to.contain("6 hours unknown").and.contain("hosts and replacements were not compared");
+        expect([code, saved], out).to.deep.equal([1, await readCsv(1)]);
+        expect(out).to.contain("not checked: 6 hours that the server calls unknown");
+        expect((await audit(1, url, "--accept-partial")).code).to.equal(0);
       });
     });
 

@@ -94,6 +94,19 @@ describe("a sealed lot beside an open one, in the last hour of a month and the f
     expect(renamed.out).to.contain("Seal_WrongKey").and.contain("rackbond dispute open --lot 1");
   });
 
+  it("fails an audit whose keys leave some of its readings sealed, unless a part is meant", async () => {
+    const keys = keysOf("2026-01");
+    const partial = await auditWith(keys);
+    expect([partial.code, partial.out.includes("not checked: 2 sealed readings of lot 1")]).to.deep.equal([1, true]);
+    for (const { code, out } of [
+      await audit(),
+      await auditWith(keys, "--accept-partial"),
+      await auditWith(keys, "--from", String(JANUARY)),
+      await auditWith(keys.replaceAll("lot 1", "lot 2")),
+    ])
+      expect(code, out).to.equal(0);
+  });
+
   it("writes opened figures only with keys, and over no file", async () => {
     expect((await audit("--opened", path("none.csv"))).said).to.contain("--opened needs keys");
     expect((await auditWith(keysOf("2026-01"), "--opened", path("viewing.keys"))).said).to.contain("name a new file");

@@ -39,7 +39,7 @@ export async function runCommands(world: RunningWorld, { apiUrl }: Program): Pro
     ["audit", "--deployment", "public.json", "--rpc", world.rpcUrl, ...files],
     ["prove", ...files, "--dry-run"],
     ["deadlines", "--api", apiUrl],
-    ["auditor", "reserves", "--api", apiUrl],
+    ["auditor", "reserves", "--api", apiUrl, "--accept-partial"],
     ["exit", "show", "--account", world.cast.operator.address],
   ]) {
     const { code, said, out } = await runHere(world.folder, variables, words);
