@@ -39,11 +39,13 @@ export async function runCommands(world: RunningWorld, { apiUrl }: Program): Pro
     ["audit", "--deployment", "public.json", "--rpc", world.rpcUrl, ...files],
     ["prove", ...files, "--dry-run"],
     ["deadlines", "--api", apiUrl],
-    ["auditor", "reserves", "--api", apiUrl, "--accept-partial"],
+    ["auditor", "reserves", "--api", apiUrl],
     ["exit", "show", "--account", world.cast.operator.address],
   ]) {
     const { code, said, out } = await runHere(world.folder, variables, words);
-    if (code !== 0 && !(words[0] === "prove" && blamesOnlyStranger(said + out)))
+    // The stranger's attested lots contradict their registration, for which `auditor reserves` rightly fails.
+    const isCovered = words[1] === "reserves" && out.includes("; list not read: ") && !out.includes("DIFFERS");
+    if (code !== 0 && !isCovered && !(words[0] === "prove" && blamesOnlyStranger(said + out)))
       failures.push(`${words.slice(0, 2).join(" ")}: exit code ${code}: ${(said + out).slice(-400)}`);
   }
   return failures;
