@@ -3,8 +3,10 @@ import { id } from "ethers";
 import { dollarCostOf, type Deal, type DealLease } from "../../model/dealFile.ts";
 import { calendarOf, later } from "../../model/dealTerms.ts";
 import { countryText } from "../../protocol/bytes.ts";
+import { isLocalChain } from "../../protocol/localChain.ts";
 import { readInPages } from "../../protocol/pages.ts";
 import { Refusal } from "../../protocol/refusal.ts";
+import { isTestMoney } from "../../protocol/testMoney.ts";
 import { chainTimeAt, type ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
 import { unitOf } from "../stablecoin/wallet.ts";
@@ -56,7 +58,8 @@ export async function describeDifferences(
     unitOf(chain, asset),
     unitOf(chain, chain.deployment.addresses.asset),
   ]);
-  const place = { asset, nowAt, unit, dollar, isSplit: lotIds.length > lots.length };
+  const isPilot = !isLocalChain(chain.deployment.chainId) && (await isTestMoney(chain.provider, asset));
+  const place = { asset, nowAt, unit, dollar, isPilot, isSplit: lotIds.length > lots.length };
   const openCounts = lots.map(({ gpuCount }) => BigInt(gpuCount));
   const found: Text[] = [];
   for (const [position, own] of (await readInPages(lotIds, (lotId) => readLot(chain, lotId))).entries()) {
@@ -104,6 +107,8 @@ interface Place {
   readonly nowAt: bigint;
   readonly unit: { readonly decimalCount: number };
   readonly dollar: { readonly decimalCount: number };
+  /** A pilot runs on whatever GPUs are at hand, and their age costs nobody money. */
+  readonly isPilot: boolean;
   readonly isSplit: boolean;
 }
 
@@ -122,7 +127,7 @@ function compareLot(own: Registered, filing: Filing, index: number, place: Place
     ...(isSplit ? [] : compareValue("gpus", lot.gpuCount, filed.gpuCount)),
     ...compareValue("country", own.country, filed.country),
     ...compareAmount("cost (USD)", costs, { share, ...dollar, isRounded: (deal.currency?.code ?? "USD") !== "USD" }),
-    ...(isAged ? [] : compareValue("ageMonths", ageMonths, ages[index])),
+    ...(isAged || place.isPilot ? [] : compareValue("ageMonths", ageMonths, ages[index])),
     ...(operator === undefined ? [] : compareValue("operator", lot.operator.toLowerCase(), operator.toLowerCase())),
   ];
   const lease = deal.leases.find((one) => one.lot === index);
