@@ -1,4 +1,3 @@
-import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -7,6 +6,7 @@ import { openClosing } from "../base/closing.ts";
 import { replaceFileSync } from "../base/disk.ts";
 import { messageOf } from "../base/failure.ts";
 import { takeLock } from "../base/lock.ts";
+import { makeToken } from "../base/tokens.ts";
 import { readSecret } from "../keys/secrets.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { epochStartAt } from "../protocol/units.ts";
@@ -68,7 +68,7 @@ const MAX_DELAY_SEC = 72 * 3600;
 /** The token in the gateway's folder, which the first start makes. */
 function keepToken({ folder, log, prometheus }: GatewaySettings): string {
   const file = join(folder, "gateway.token");
-  if (!existsSync(file)) replaceFileSync(file, `${randomBytes(32).toString("hex")}\n`);
+  if (!existsSync(file)) replaceFileSync(file, `${makeToken()}\n`);
   if (prometheus === undefined) log(`Prometheus must write with the bearer token in ${file}`);
   return readSecret(file, "the token file");
 }

@@ -1,4 +1,3 @@
-import { createHash, timingSafeEqual } from "node:crypto";
 import type { AddressInfo } from "node:net";
 
 import Fastify, { type FastifyReply, type FastifyRequest } from "fastify";
@@ -8,6 +7,7 @@ import { RetryLater } from "../base/retryLater.ts";
 import { closesInTime } from "../base/closing.ts";
 import { codeOf, messageOf } from "../base/failure.ts";
 import { isForwarded } from "../base/forwarded.ts";
+import { isToken } from "../base/tokens.ts";
 import { MAX_EXPOSITION_CHARS } from "../protocol/telemetry/exposition.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import type { AgentHost } from "./host.ts";
@@ -95,6 +95,7 @@ export async function startReceiver(options: ReceiverOptions): Promise<Receiver>
   };
   let atOnce = 0;
   let hasLoggedToken = false;
+  const hasToken = ({ headers }: FastifyRequest) => isToken(headers.authorization, `Bearer ${options.token}`);
 
   const app = Fastify({ bodyLimit: MAX_COMPRESSED_BYTES, requestTimeout: 15_000, connectionTimeout: 60_000 });
   app.server.maxConnections = MAX_CONNECTIONS;
@@ -103,7 +104,7 @@ export async function startReceiver(options: ReceiverOptions): Promise<Receiver>
   app.addContentTypeParser([PROTOBUF, "text/plain"], { parseAs: "buffer" }, (_request, body, done) => done(null, body));
   app.addHook("onRequest", (request, reply, next) => {
     if (request.method === "GET") {
-      if (!isForwarded(request.headers) || isAllowed(request, options.token)) next();
+      if (!isForwarded(request.headers) || hasToken(request)) next();
       else void reply.code(403).send("a request through a proxy must show the gateway's bearer token\n");
       return;
     }
@@ -113,7 +114,7 @@ export async function startReceiver(options: ReceiverOptions): Promise<Receiver>
       void reply.code(405).header("allow", "GET").send("this gateway pulls its samples, and accepts none\n");
       return;
     }
-    if (!isAllowed(request, options.token)) {
+    if (!hasToken(request)) {
       counts.refusedRequests++;
       if (!hasLoggedToken)
         log("a write with a missing or wrong token was refused; give Prometheus the gateway's token");
@@ -255,12 +256,6 @@ export async function startReceiver(options: ReceiverOptions): Promise<Receiver>
     unknownHostCount: () => unknownHosts.size,
     close: () => app.close(),
   };
-}
-
-/** Whether a request shows the token. The time of the comparison does not depend on how much of it is right. */
-function isAllowed({ headers }: FastifyRequest, token: string): boolean {
-  const digest = (text: string) => createHash("sha256").update(text).digest();
-  return timingSafeEqual(digest(headers.authorization ?? ""), digest(`Bearer ${token}`));
 }
 
 const UNSUPPORTED = "Gateway_UnsupportedType";
