@@ -35,7 +35,8 @@ fi
 if [ "${BACKUP_EVERY_SEC:-off}" != off ]; then
   require_seconds BACKUP_EVERY_SEC "$BACKUP_EVERY_SEC"
   install -d -m 0700 /backup/scheduled
-  while sleep "$BACKUP_EVERY_SEC" && kill -0 $$ 2>/dev/null; do
+  # The pause ends with the service, so that nothing outlives it.
+  while timeout "$BACKUP_EVERY_SEC" tail --pid=$$ --follow /dev/null || :; kill -0 $$ 2>/dev/null; do
     flock /backup/scheduled rackbond backup save /backup/scheduled --json ||
       echo "rackbond: the scheduled backup failed, and is tried again in $BACKUP_EVERY_SEC seconds" >&2
   done 9>&- &
