@@ -8,7 +8,8 @@ import { parseAllDocuments } from "yaml";
 export const HOSTING = "packages/hosting";
 export const RECIPE = readFileSync(`${HOSTING}/Containerfile`, "utf8");
 export const PUBLIC_URL = "https://portal.example";
-export const CHART = [`${HOSTING}/chart`, "--set", `image=rackbond,api.publicUrl=${PUBLIC_URL}`];
+const VALUES = `image=rackbond,api.publicUrl=${PUBLIC_URL},prove.enabled=false,notify.enabled=false`;
+export const CHART = [`${HOSTING}/chart`, "--set", VALUES];
 const IMAGE_ENV = Object.fromEntries(
   [...RECIPE.matchAll(/^ENV (\w+)=(.+)$/gm)].map(([, name, value]) => [name!, value!]),
 );
@@ -32,6 +33,7 @@ interface Compose {
     {
       image: string;
       command: string[];
+      deploy?: { replicas?: number };
       environment: Record<string, string>;
       volumes: { source: string; target: string; read_only?: boolean }[];
     }
@@ -44,14 +46,21 @@ export function composeContainers(rpcUrl: string, variables: Record<string, stri
   const env = {
     PATH: process.env["PATH"],
     PUBLIC_URL,
+    PROVE: "off",
+    NOTIFY: "off",
     ...variables,
     ...Object.fromEntries(names.map((name) => [`${name}_RPC_URL`, rpcUrl])),
   };
-  const text = execFileSync("docker-compose", ["config", "--format", "json"], { cwd: HOSTING, env, encoding: "utf8" });
+  const text = execFileSync("docker-compose", ["config", "--format", "json"], {
+    cwd: HOSTING,
+    env,
+    encoding: "utf8",
+    stdio: "pipe",
+  });
   const { services, volumes } = JSON.parse(text) as Compose;
   const { version } = JSON.parse(readFileSync("package.json", "utf8")) as { version: string };
   return Object.entries(services)
-    .filter(([, { image }]) => image === `rackbond:${version}`)
+    .filter(([, { image, deploy }]) => image === `rackbond:${version}` && deploy?.replicas !== 0)
     .map(([name, service]) => ({
       name,
       args: service.command,

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 
 import { expect } from "chai";
@@ -10,6 +10,7 @@ import { openClosing } from "../../server/base/closing.ts";
 import { loadConfig } from "../../server/base/config.ts";
 import { messageOf } from "../../server/base/failure.ts";
 import { freePort } from "../../server/base/freePort.ts";
+import { readNotifySettings } from "../../server/notify/settings.ts";
 import { methodologyText } from "../../server/protocol/telemetry/methodology.ts";
 import { hasBackup } from "../../server/store/backup.ts";
 import { openStore } from "../../server/store/store.ts";
@@ -121,6 +122,15 @@ describe("hosting", function () {
         expect(running("oracle")[0]!.mounts.get(filesDir)!.isReadOnly).to.equal(false);
       });
 
+      it("backs up each database every hour, unless that is turned off", () => {
+        const countIn = (all: Container[]) => all.filter(({ env }) => env["BACKUP_EVERY_SEC"] === "3600").length;
+        const without =
+          title === "the chart"
+            ? chartContainers(world.rpcUrl, "--set", "backup.everySec=0")
+            : composeContainers(world.rpcUrl, { BACKUP_EVERY_SEC: "off" });
+        expect([countIn(containers), countIn(without)]).to.deep.equal([5, 0]);
+      });
+
       it("tells the API where the keeper answers", () => {
         const [{ name, env }] = running("keeper") as [Container];
         expect(loadConfig(running("api")[0]!.env).keeperUrl).to.equal(`http://${name}:${loadConfig(env).keeperPort}`);
@@ -130,7 +140,7 @@ describe("hosting", function () {
         let scheduled: Container[];
         const of = (verb: string) => scheduled.find(({ args }) => args.includes(verb))!;
         before(() => {
-          const variables = { COMPOSE_PROFILES: "prove,notify", PROVE_EVERY_SEC: "1", BACKUP_EVERY_SEC: "1" };
+          const variables = { PROVE: "on", NOTIFY: "on", PROVE_EVERY_SEC: "1", BACKUP_EVERY_SEC: "1" };
           const values = "prove.enabled=true,prove.everySec=1,notify.enabled=true,backup.everySec=1";
           scheduled =
             title === "the chart"
@@ -180,6 +190,37 @@ describe("hosting", function () {
           expect((await first.stop()).code).to.equal(0);
         });
     });
+
+  it("refuses both forms until prove and notify are each turned on or off", () => {
+    for (const name of ["prove", "notify"]) {
+      const choosing = (value: string) => () => composeContainers(world.rpcUrl, { [name.toUpperCase()]: value });
+      expect(choosing("")).to.throw(new RegExp(`${name.toUpperCase()} .*set it to on or off`));
+      expect(choosing("no")).to.throw('"no" not found');
+      const other = `${name === "prove" ? "notify" : "prove"}.enabled=true`;
+      const values = ["template", CHART[0]!, "--set", `image=rackbond,api.publicUrl=${PUBLIC_URL},${other}`];
+      expect(String(spawnSync("helm", values).stderr)).to.contain(`set ${name}.enabled to true or false`);
+    }
+    expect(() => manifestsOf("--set", "backup.everySec=1h")).to.throw("must be a whole number");
+  });
+
+  it("makes the secrets of prove and notify by the guide's lines", () => {
+    const root = mkdtempSync(join(world.folder, "root-"));
+    writeFileSync(join(root, "rackbond"), `#!/bin/sh\nexec "${process.execPath}" "${PROGRAM}" "$@"\n`, { mode: 0o700 });
+    const [, lines] = /```sh secrets\n(.*?)```/s.exec(readFileSync("docs/guide/running/hosting.md", "utf8"))!;
+    const PATH = [root, process.env["PATH"]].join(delimiter);
+    const env = { PATH, HOME: root, PORTAL: PUBLIC_URL, NODE: world.rpcUrl, WEBHOOK: "https://chat.example" };
+    execFileSync("sh", ["-euc", lines!], { cwd: root, env, stdio: "pipe" });
+    expect(readdirSync(join(root, "secrets/prove"))).to.have.members(["gas.json", "password"]);
+    const { watched } = readNotifySettings(join(root, "secrets/notify/notify.json"));
+    const oracles = composeContainers(world.rpcUrl).filter(({ args }) => args[0] === "oracle");
+    expect(watched.oracles!.map(({ host }) => host)).to.deep.equal(oracles.map(({ name }) => `${name}:3000`));
+  });
+
+  it("turns TLS off in each address of the compose file's own database", () => {
+    const all = composeContainers(world.rpcUrl, { COMPOSE_PROFILES: "replicas" });
+    const queries = all.flatMap(({ env }) => URL.parse(env["DATABASE_URL"] ?? "")?.search ?? []);
+    expect(queries).to.deep.equal(Array(10).fill("?sslmode=disable"));
+  });
 
   it("has replicas and an object store in both forms, and gives intakes no key", () => {
     const url = "https://s3.example/own";
@@ -251,7 +292,8 @@ describe("hosting", function () {
     write("rackbond", "#!/bin/sh\necho started\nexec sleep 600\n");
     const script = readFileSync(`${HOSTING}/entrypoint.sh`, "utf8").replace("sleep 30", "sleep 0.1");
     write("entrypoint.sh", script.replaceAll(SECRETS, "secrets").replaceAll("/dev/shm/rackbond", "copies"));
-    const variables = { RACKBOND_DATA: root, PATH: [root, process.env["PATH"]].join(delimiter) };
+    const PATH = [root, process.env["PATH"]].join(delimiter);
+    const variables = { RACKBOND_DATA: root, BACKUP_EVERY_SEC: "off", PATH };
     const service = launch(["sh", "entrypoint.sh"], { folder: root, variables });
     closing.add(service.stop);
     await service.ready(/started/);

@@ -27,6 +27,31 @@ describe("the systemd units of a firm's services", () => {
       ]);
   });
 
+  const valuesOf = (service: string, name: string) =>
+    linesOf(service).flatMap((line) => (line.startsWith(`${name}=`) ? line.slice(name.length + 1).split(" ") : []));
+
+  it("give each service a user that the manual makes, and only its own data to write", () => {
+    const guide = readFileSync("docs/guide/running/hosting.md", "utf8");
+    for (const service of SERVICES) {
+      expect(valuesOf(service, "User")).to.deep.equal([`rackbond-${service}`]);
+      expect(guide).to.match(new RegExp(`useradd .* rackbond-${service}$`, "m"));
+    }
+    const written = SERVICES.map((service) => valuesOf(service, "ReadWritePaths"));
+    expect(written).to.deep.equal([["/srv/rackbond/oracle/data"], ["/srv/rackbond/oracle/api"], []]);
+  });
+
+  it("give the API and the keeper their own keys alone, and hide those from the oracle", () => {
+    const keys = "/srv/rackbond/oracle/keys";
+    for (const [service, names] of Object.entries({
+      api: ["session.key"],
+      keeper: ["keeper.json", "keeper.password"],
+    })) {
+      expect(valuesOf(service, "LoadCredential")).to.deep.equal(names.map((name) => `${name}:${keys}/${name}`));
+      expect(valuesOf(service, "InaccessiblePaths")).to.deep.equal([keys]);
+      expect(valuesOf("oracle", "InaccessiblePaths")).to.include.members(names.map((name) => `-${keys}/${name}`));
+    }
+  });
+
   it("leave the embedded database to the program that started it", () => {
     for (const service of ["oracle", "api"])
       expect(linesOf(service)).to.include.members(["KillMode=mixed", "OOMPolicy=continue"]);

@@ -1,11 +1,11 @@
-import { mkdtempSync, readdirSync, readlinkSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, readdirSync, readlinkSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { expect } from "chai";
 
-import { requireToken, runGateway } from "../../../server/agent/gateway.ts";
+import { runGateway } from "../../../server/agent/gateway.ts";
 import { openJournal } from "../../../server/agent/journal.ts";
 import { codeOf } from "../../../server/base/failure.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
@@ -23,8 +23,8 @@ describe("gateway", () => {
 
   const closed = () => readdirSync(join(folder, "spool")).filter((name) => name.endsWith(".ndjson")).length;
 
-  it("keeps an hour open for a second Prometheus server whose clock is behind", async () => {
-    let nowMs = END_MS - 60_000;
+  async function start(nowMs: () => number) {
+    const lines: string[] = [];
     const gateway = await runGateway(
       {
         nodes: [
@@ -49,15 +49,21 @@ describe("gateway", () => {
         closeDelaySec: 60,
         timeoutMs: 1000,
         backoffMs: [10, 20],
-        log: () => undefined,
+        log: (line) => lines.push(line),
       },
-      { nowMs: () => nowMs, tickMs: 2 },
+      { nowMs, tickMs: 2 },
     );
-    const push = async (atMs: number) => {
-      const headers = { "content-type": "text/plain" };
+    const push = async (atMs: number, token = readFileSync(join(folder, "gateway.token"), "utf8").trim()) => {
+      const headers = { "content-type": "text/plain", ...(token !== "" && { authorization: `Bearer ${token}` }) };
       const url = `${gateway.url}/api/v1/exposition/gpu-a?at=${atMs}`;
       return (await fetch(url, { method: "POST", headers, body: LINE(atMs - END_MS + 3_600_000) })).status;
     };
+    return { gateway, push, lines };
+  }
+
+  it("keeps an hour open for a second Prometheus server whose clock is behind", async () => {
+    let nowMs = END_MS - 60_000;
+    const { gateway, push } = await start(() => nowMs);
     try {
       expect(await push(END_MS - 50_000)).to.equal(204);
       nowMs = END_MS + 3_000;
@@ -75,13 +81,21 @@ describe("gateway", () => {
     }
   });
 
-  it("requires a token if other machines can reach its address", () => {
-    const start = (host: string, token?: string) => () => requireToken({ listen: { host, port: 9465 }, token });
-    for (const host of ["127.0.0.1", "127.0.0.2", "::1", "localhost"]) expect(start(host), host).to.not.throw();
-    for (const host of ["0.0.0.0", "::", "", "192.0.2.1", "10.0.0.1", "gateway.example", "localhost.example"]) {
-      expect(start(host), host).to.throw(/set tokenFile in the settings file, or listen on 127\.0\.0\.1/);
-      expect(start(host, "secret"), host).to.not.throw();
+  it("makes a private token, keeps it over a restart, and takes no write without it, even on loopback", async () => {
+    const file = join(folder, "gateway.token");
+    let token: string | undefined;
+    for (const atMs of [END_MS - 50_000, END_MS - 40_000]) {
+      const { gateway, push, lines } = await start(() => atMs);
+      try {
+        token ??= readFileSync(file, "utf8").trim();
+        expect([await push(atMs, ""), await push(atMs, "x"), await push(atMs, token)]).to.deep.equal([401, 401, 204]);
+        expect(lines.join()).to.contain(file).and.not.contain(token);
+        expect(lines.filter((line) => line.includes("wrong token"))).to.have.length(1);
+      } finally {
+        await gateway.stop();
+      }
     }
+    expect(statSync(file).mode & 0o777).to.equal(0o600);
   });
 
   it("keeps only a few files open, however many old hours have records", async () => {

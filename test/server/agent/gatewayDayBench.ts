@@ -61,7 +61,7 @@ export async function playDay(nodes: GatewaySettings["nodes"], servers: readonly
         nodes,
         domain: DOMAIN,
         listen: { host: "127.0.0.1", port: 0 },
-        token: undefined,
+        token: "word",
         folder,
         oracles: [oracleUrl],
         isPrivateAllowed: true,
@@ -98,7 +98,7 @@ export async function playDay(nodes: GatewaySettings["nodes"], servers: readonly
       const type = `application/x-protobuf${server.version === 1 ? "" : ";proto=io.prometheus.write.v2.Request"}`;
       for (const part of [...parts, parts[0]!]) {
         const body = compressed(encode([...part.slice(0, 2), bad, other, ...part.slice(2)]));
-        const headers = { "content-type": type, "content-encoding": "snappy" };
+        const headers = { "content-type": type, "content-encoding": "snappy", authorization: "Bearer word" };
         const { status } = await fetch(`${gateway.url}/api/v1/write`, { method: "POST", headers, body });
         statuses.set(status, (statuses.get(status) ?? 0) + 1);
       }

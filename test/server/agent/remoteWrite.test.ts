@@ -387,6 +387,15 @@ describe("remote write", () => {
       expect(receiver.counts().requests).to.equal(0);
     });
 
+    it("serves its metrics through a proxy only with the token", async () => {
+      const { url } = await start({ metrics: () => Promise.resolve("a_metric 1\n") });
+      const statusWith = async (given: object) =>
+        (await fetch(`${url}/metrics`, { headers: { "x-forwarded-for": "192.0.2.1", ...given } })).status;
+      expect([await statusWith({}), await statusWith({ authorization: headers.authorization })]).to.deep.equal([
+        403, 200,
+      ]);
+    });
+
     it("logs an unknown host once", async () => {
       const lines: string[] = [];
       const receiver = await start({ log: (line) => lines.push(line) });

@@ -166,6 +166,8 @@ describe("running agent", () => {
     expect((await fetch(health)).status).to.equal(503);
     expect((await fetch(`${running.metricsUrl}/`)).status).to.equal(404);
     expect((await fetch(`${running.metricsUrl}/metrics`, { method: "POST" })).status).to.equal(405);
+    const forwarded = { headers: { "x-forwarded-for": "192.0.2.1" } };
+    expect((await fetch(`${running.metricsUrl}/metrics`, forwarded)).status).to.equal(403);
   });
 
   it("waits out a clock that goes back and counts no energy twice; closes nothing by a clock far ahead of the oracles", async () => {

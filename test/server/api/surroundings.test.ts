@@ -168,6 +168,17 @@ describe("around the API's routes", () => {
         .and.match(/nodejs_eventloop_lag_p99_seconds \d/);
     });
 
+    it("refuses a request that came through a proxy, unless a setting admits it", async () => {
+      const closed = await build();
+      const open = await build({}, { forwardedMetrics: "on" });
+      for (const name of ["x-forwarded-for", "x-real-ip", "forwarded"]) {
+        const asked = { url: "/metrics", headers: { [name]: "192.0.2.1" } };
+        const { statusCode, body } = await closed.inject(asked);
+        expect([statusCode, (await open.inject(asked)).statusCode], name).to.deep.equal([403, 200]);
+        expect(body).to.contain("RACKBOND_FORWARDED_METRICS=on");
+      }
+    });
+
     it("has every measure that the dashboard shows", async () => {
       const { body } = await (await build()).inject("/metrics");
       const known = new Set([...body.matchAll(/^# TYPE (\w+)/gm)].map(([, name]) => name));

@@ -50,6 +50,14 @@ describe("rackbond oracle init", () => {
     expect(settings().api).to.include({ RACKBOND_DATA: "api", RACKBOND_FILES: "data/files", RACKBOND_PROXIES: "1" });
   });
 
+  it("leaves the settings open to the group of the API's user, but never to others", async () => {
+    await init(...FIRM, ...URLS);
+    const file = join(root, "oracle/settings.json");
+    chmodSync(file, 0o666);
+    await init("--port", "3011");
+    expect(statSync(file).mode & 0o777).to.equal(0o640);
+  });
+
   it("changes nothing when it is repeated, and after a change keeps the rest and dates the card later", async () => {
     await init(...FIRM, ...URLS);
     const edited = { ...settings(), oracle: { ...settings().oracle, RACKBOND_PROXIES: 2, RACKBOND_LOG: "info" } };

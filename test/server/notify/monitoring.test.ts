@@ -118,6 +118,7 @@ describe("monitoring", () => {
       figures: () => zeros as never,
       gas: () => undefined,
     });
+    expect((await keeper.inject({ url: "/metrics", headers: { "x-real-ip": "192.0.2.1" } })).statusCode).to.equal(403);
     const served = [
       (await keeper.inject("/metrics")).body,
       texts.server,

@@ -142,7 +142,7 @@ describe("sealing in agent and gateway", () => {
       { ...OPEN, sign, hostname: "b", lotHostCount: 8, nodeId: 4n, isOpen: true },
     ];
     const labels = { host: ["instance"], isPodOfExporter: false };
-    const own = { nodes, labels, listen: settings.metrics, token: undefined, oracles: [oracle.url] };
+    const own = { nodes, labels, listen: settings.metrics, token: "word", oracles: [oracle.url] };
     let nowMs = clock.nowMs() + 3_598_000;
     const gateway = await runGateway(
       { ...settings, ...own, log: (line) => lines.push(line) },
@@ -153,6 +153,7 @@ describe("sealing in agent and gateway", () => {
       for (const { hostname } of nodes)
         await fetch(`${gateway.url}/api/v1/exposition/${hostname}?at=${1000 * (AT + sec)}`, {
           method: "POST",
+          headers: { authorization: "Bearer word" },
           body: planted(at),
         });
     nowMs += 1_900_000;

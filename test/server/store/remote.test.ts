@@ -19,6 +19,7 @@ import { expect } from "chai";
 
 import { freePort } from "../../../server/base/freePort.ts";
 import { startPostgres, type EmbeddedPostgres } from "../../../server/store/postgres.ts";
+import { connectionOf } from "../../../server/store/remote.ts";
 import { openStore, type Store } from "../../../server/store/store.ts";
 import { until } from "../../../world/until.ts";
 import { failureOf } from "../keys/bench.ts";
@@ -57,6 +58,26 @@ describe("a PostgreSQL elsewhere", () => {
   };
   const settingOf = async (store: Store, name: string) =>
     (await store.db.query<{ value: string }>("select current_setting($1) value", [name])).rows[0]!.value;
+
+  /** It leads to the test's own server, but only a resolver knows that, so it counts as another machine. */
+  const OTHER_HOST = "127.1";
+
+  it("must prove its name unless it is on loopback or a socket, wherever the URL names the host", async () => {
+    const isVerified = async (rest: string) =>
+      (await connectionOf(`postgres://u@${rest}`)).connectionString!.includes("sslmode=verify-full");
+    for (const rest of ["db/d", "10.0.0.5/d", "localhost.example/d", "localhost/d?host=db", "db/d?sslrootcert=system"])
+      expect(await isVerified(rest), rest).to.equal(true);
+    for (const rest of ["localhost/d", "127.0.0.2:1/d", "[::1]/d", "%2Frun%2Fpg/d", "db/d?host=/run/pg"])
+      expect(await isVerified(rest), rest).to.equal(false);
+  });
+
+  it("is refused without TLS, also after a failover, until the URL turns that off", async () => {
+    for (const host of [OTHER_HOST, `127.0.0.1:${await freePort()},${OTHER_HOST}`]) {
+      const { message } = await failureOf(() => open(urlTo(server.port, "", host)));
+      expect(message, host).to.match(/has no TLS.*add sslmode=disable/);
+      await open(urlTo(server.port, "?sslmode=disable", host));
+    }
+  });
 
   describe("behind TLS", () => {
     const authority = () => join(folder, "authority.crt");
@@ -112,6 +133,8 @@ describe("a PostgreSQL elsewhere", () => {
       expect((await failureOf(() => open(urlTo(server.port, strict)))).message).to.match(
         /for another name or IP address/,
       );
+      const byDefault = await failureOf(() => open(urlTo(server.port, `?sslrootcert=${authority()}`, OTHER_HOST)));
+      expect(byDefault.message).to.match(/for another name or IP address/);
       const unknown = await failureOf(() => open(urlTo(server.port, "?sslmode=verify-full", "localhost")));
       expect(unknown.message).to.match(/no trusted authority.*set NODE_EXTRA_CA_CERTS/);
     });
