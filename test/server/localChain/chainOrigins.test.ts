@@ -116,7 +116,7 @@ describe("a private chain", function () {
     expect(await resultOf(chain.url, "eth_blockNumber")).to.equal("0x1");
   });
 
-  it("leaves other users no way to its engine", async function () {
+  it("leaves other users no way to its engine", function () {
     if (process.platform !== "linux") this.skip();
     const { pid } = JSON.parse(readFileSync(join(folder, "chain.run.json"), "utf8")) as { pid: number };
     const [, host, socket] = /--host.([\d.]+).*--ipc.([^\s\0]+)/.exec(commandLineOf(pid)) ?? [];
