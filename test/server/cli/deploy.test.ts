@@ -53,7 +53,7 @@ describe("rackbond deploy", function () {
       const args = deployArgs();
       return args.with(args.indexOf(name) + 1, value);
     };
-    expect(await refusalOf(given("--chain-id", "1"))).to.contain("Chain_WrongId");
+    expect(await refusalOf(given("--chain-id", "1337"))).to.contain("Chain_WrongId");
     const five = [1, 2, 3, 4, 5].map((index) => new Wallet(id(`five ${index}`)).address);
     expect(await refusalOf(given("--oracles", five.join(",")))).to.contain(
       "names 5 addresses; the number must be 3f+1",
