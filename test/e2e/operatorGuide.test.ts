@@ -147,7 +147,8 @@ describe("the guide for operators", function () {
       await refused(`${register} --cost 1 --oracles $API --dry-run`, own, "add --allow-private");
       await refused("retire --lot $LOT --dry-run", own, "Registry_NotOperator");
       await refused("pledge --lot 1 --facility 'Rackbond Three' --dry-run", own, "Registry_NotOperator");
-      await refused("bond --lot 1 --amount 2000000 --dry-run", own, "You need 2,000,000 tUSD");
+      const { operator: backed } = await job.program.contracts.registry.lot(1);
+      await refused(`bond --lot 1 --operator ${backed} --amount 2000000 --dry-run`, own, "You need 2,000,000 tUSD");
       await refused("site --country Finland --grid-zone FI --dry-run", stranger, "to pay for gas");
       await refused("site --country Atlantis --grid-zone FI --dry-run", own, "There is no country");
     });

@@ -1,5 +1,5 @@
 import { seriesName } from "../../protocol/compute/book.ts";
-import { demand } from "../../protocol/refusal.ts";
+import { demand, Refusal } from "../../protocol/refusal.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 import type { ProviderCheck, ProviderState, SeriesName } from "../../schemas/compute/series.ts";
 import { chainTimeAt, type ActionContext } from "../action.ts";
@@ -54,10 +54,9 @@ async function findFaults(ask: AskProvider | undefined, bought: readonly Bought[
 /** Refuses series whose provider or hosts are down, and warns if the API cannot tell. Without an API it asks nothing. */
 export async function checkProviders(context: Pick<ActionContext, "api">, bought: readonly Bought[]): Promise<Text[]> {
   const { faults, warnings } = await findFaults(askApi(context), bought);
-  for (const { name, state } of faults) {
-    demand(state !== "Down", "Compute_ProviderDown", WORDS.Down(name));
-    demand(state !== "NotReady", "Compute_HostsNotReady", WORDS.NotReady(name));
-  }
+  const [fault] = faults;
+  if (fault?.state === "Down") throw new Refusal("Compute_ProviderDown", WORDS.Down(fault.name));
+  if (fault !== undefined) throw new Refusal("Compute_HostsNotReady", WORDS.NotReady(fault.name));
   return warnings;
 }
 

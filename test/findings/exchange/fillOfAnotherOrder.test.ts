@@ -41,7 +41,7 @@ describe("Findings: invest fill, of another order than was agreed", function () 
 
   const MEANT = { side: "sell", class: "1", shares: "10", "limit-price": "1.33" };
   const nameFlags = (changes: Record<string, string | undefined> = {}) =>
-    Object.entries({ ...MEANT, facility: deal.address, ...changes })
+    Object.entries<string | undefined>({ ...MEANT, facility: deal.address, ...changes })
       .flatMap(([name, value]) => (value === undefined ? [] : ` --${name} ${value}`))
       .join("");
 

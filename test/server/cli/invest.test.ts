@@ -242,7 +242,7 @@ describe("rackbond invest", function () {
       const order = { ...signed.order, [given]: investor.address };
       writeFileSync(join(stage.folder, "imitation.json"), JSON.stringify({ ...signed, order }));
       const { code, said } = await run(`${fill(side)} imitation.json`, other);
-      expect([code, said.includes("Invest_OtherOrder")], said).to.deep.equal([1, true]);
+      expect([code, said.includes("ask its maker for the agreed order")], said).to.deep.equal([1, true]);
     }
   });
 

@@ -145,7 +145,7 @@ describe("market data by commands", () => {
       return (await s.contracts.referenceRates!.rateBefore(encodeBytes32String("SOFR"), hour(999))).rateE7;
     };
     expect(await publish(3.75, 0)).to.equal(375_000n);
-    expect(await publish(5.25, 2)).to.equal(375_000n);
+    expect(await publish(5.25, 1)).to.equal(375_000n);
     expect(await publish(5.25, 0, "--accept-rate")).to.equal(525_000n);
   });
 });
