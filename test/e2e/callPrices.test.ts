@@ -4,7 +4,7 @@ import { expect } from "chai";
 import type { Page } from "playwright-core";
 
 import { scaledMs } from "../../server/base/timeLimit.ts";
-import { checkCallPrices } from "../../server/model/call/dealTable.ts";
+import { judgeTerms } from "../../server/model/deal/refusals.ts";
 import { parseDeal } from "../../server/model/dealFile.ts";
 import { startCallable } from "../worlds/callable.ts";
 import { faultsOf } from "./looking.ts";
@@ -62,7 +62,7 @@ describe("a table of call prices in the portal", function () {
     const saving = page.waitForEvent("download");
     await page.getByRole("button", { name: "Save the deal file" }).click();
     const deal = parseDeal("deal", JSON.parse(await text(await (await saving).createReadStream()))).content;
-    expect([deal.callPricesBps!.length > 30, checkCallPrices(deal)]).to.deep.equal([true, []]);
+    expect([deal.callPricesBps!.length > 30, judgeTerms(deal)]).to.deep.equal([true, []]);
 
     await page.getByRole("button", { name: "Edit as a file" }).click();
     const editor = page.getByLabel("Deal file", { exact: true });

@@ -78,6 +78,10 @@ describe("what a facility lists", function () {
   /** This loan has no gap even without its rent. */
   const loanOf = (changes: Partial<Deal> = {}) =>
     dealOf({ ownership: "loan", classes: [{ ...dealOf().classes[0]!, target: "40000" }], ...changes });
+  const hourlyOf = (changes: Partial<Deal> = {}) => {
+    const { rent: _, ...lease } = dealOf().leases[0]!;
+    return loanOf({ leases: [{ ...lease, pricing: "Metered", gpuHourRate: "2", tripleNet: false }], ...changes });
+  };
   const lineOf = (deal: Deal) => {
     const callPricesBps = deal.ownership === "loan" ? undefined : proposeCallPrices(parseDeal("deal", deal).content);
     writeFileSync(join(world.folder, "deal.json"), JSON.stringify({ ...deal, callPricesBps }));
@@ -191,14 +195,16 @@ describe("what a facility lists", function () {
         expect(cautions.map(({ code }) => code)).to.include.members(["NothingListed", "NoReserve", "NoLtvCovenant"]);
       });
 
-      it("refuses a purchase of a lot whose lease is not open yet, and warns of it in a loan", async () => {
+      it("refuses a purchase of a lot whose lease is not open yet, and a loan unless that lease is by the hour", async () => {
         lotId = await register();
         expect(await refusal(world.cast.admin, lineOf(dealOf()))).to.contain(`These lack one: lot ${lotId}.`);
-        const { listed, warnings } = await create(loanOf({ reserve: { target: "5000", initial: "0" } }), " --dry-run");
+        expect(await refusal(world.cast.admin, lineOf(loanOf()))).to.contain("lease is missing on the chain");
+        const { listed, warnings } = await create(
+          hourlyOf({ reserve: { target: "5000", initial: "0" } }),
+          " --dry-run",
+        );
         expect(listed).to.deep.equal([{ lotId: String(lotId), leaseId: null }]);
-        expect(warnings.join())
-          .to.contain("The listed leases pay 0 a month, and the deal's take-or-pay leases 3000")
-          .and.contain("Set reserve.initial");
+        expect(warnings.join()).to.contain("Set reserve.initial");
       });
 
       it("lists the deal's lot and its lease by itself, with the deal's payment dates", async () => {
@@ -217,22 +223,6 @@ describe("what a facility lists", function () {
         expect(await own.paymentAt(2)).to.equal(BigInt(Date.UTC(2026, 3, 3, 12) / 1000));
       });
 
-      it("warns if the listed lease gives more time to pay or to cure than the deal file", async () => {
-        const { leases, covenants } = dealOf();
-        const { dueDays, cureDays } = leases[0]!;
-        const warn = async (times: object, interestCureDays = covenants.interestCureDays) => {
-          const deal = dealOf({ leases: [{ ...leases[0]!, ...times }], covenants: { ...covenants, interestCureDays } });
-          return (await create(deal, " --dry-run")).warnings.filter((one) => one.includes("days to pay and")).join();
-        };
-        expect(await warn({ cureDays: cureDays - 1 }, cureDays))
-          .to.contain(`Enforcement can begin after ${cureDays} days`)
-          .and.contain(`"dueDays": ${dueDays} and "cureDays": ${cureDays} in the deal file`);
-        expect(await warn({ dueDays: dueDays - 1 }, cureDays + 1))
-          .to.match(/A payment date can come before .* early amortisation/)
-          .and.not.contain("Enforcement");
-        expect(await warn({ cureDays: cureDays + 1 })).to.equal("");
-      });
-
       it("names a listed lease whose lessee has no rating", async () => {
         const [{ valuation }, { address }] = [as(world.cast.admin), world.cast.lessees[0]!];
         const { asOfAt, maxAgeSec, lesseeBucket } = await valuation.ratingOf(address);
@@ -245,7 +235,7 @@ describe("what a facility lists", function () {
       it("refuses if two lots equal the deal's one, unless it is told which", async () => {
         const otherId = await register();
         expect(await refusal(world.cast.admin, lineOf(loanOf()))).to.contain("name the lots with --lots");
-        const { listed } = await create(loanOf(), ` --dry-run --lots ${otherId}`);
+        const { listed } = await create(hourlyOf(), ` --dry-run --lots ${otherId}`);
         expect(listed).to.deep.equal([{ lotId: String(otherId), leaseId: null }]);
         expect(await refusal(world.cast.admin, `${lineOf(dealOf())} --lots 99`)).to.contain(
           "99, which is not registered",

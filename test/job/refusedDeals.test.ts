@@ -152,9 +152,81 @@ describe("The ways to create a facility", function () {
     writeDeal({ ownership: "purchase" });
     expect(await refuse(world.cast.admin, creation(free))).to.contain("needs rent that no listed lease promises");
     await rate(false);
-    writeDeal({ classes: [{ principal: "40000", coupon: "9%" }] });
+    const file = writeDeal({ classes: [{ principal: "40000", coupon: "9%" }] });
     await run(world.cast.admin, `${creation(young)} --dry-run`);
-    expect(await refuse(world.cast.admin, creation(old))).to.contain("The loan has a gap");
+    expect(await refuse(world.cast.admin, creation(old)))
+      .to.contain("The loan has a gap")
+      .and.contain("ageMonths is 24 on the chain and 0 in the file");
+    writeDeal({ lots: [{ ...file.lots[0], ageMonths: 24 }], classes: [{ principal: "10000", coupon: "9%" }] });
+    await run(world.cast.admin, `${creation(old)} --dry-run`);
+  });
+
+  it("all refuse a lease that its lessee can leave, until the file says so", async () => {
+    const { admin, operator } = world.cast;
+    const small = { classes: [{ principal: "30000", coupon: "9%" }] };
+    const lotId = await letLot();
+    writeDeal(small);
+    const applicationId = await apply(lotId);
+    const leaving = await letLot((terms) => ({
+      ...terms,
+      exit: { ...terms.exit, minPeriodCount: 12, noticeSec: 30 * DAY_SEC },
+    }));
+    const check = `deal --check deal.json --lots ${leaving}`;
+    const submit = submission().replace("--api", `--lots ${leaving} --dry-run --api`);
+    const ways = [
+      [admin, check],
+      [operator, submit],
+      [admin, `${creation(leaving)} --dry-run`],
+    ] as const;
+    const naming = `sponsor draft --application ${applicationId} --lots ${leaving} --api`;
+    writeDeal(small);
+    for (const [by, line] of [...ways, [operator, naming] as const])
+      expect(await refuse(by, line), line).to.contain("exit.firmMonths is 12 on the chain and 36 in the file");
+    // A server takes any lots, so the issuer compares them again.
+    await (await signIn(operator)).request("POST", `v1/applications/${applicationId}/lots`, { lotIds: [`${leaving}`] });
+    await run(admin, `sponsor show --application ${applicationId} --api`);
+    expect(await refuse(admin, `sponsor approve --application ${applicationId} --api`)).to.contain("exit.firmMonths");
+
+    writeDeal(small, { exit: { firmMonths: 12 } });
+    for (const [by, line] of ways) await run(by, line);
+    expect(await run(admin, check)).to.contain(`were compared with the file: ${leaving}.`);
+    expect(await run(admin, "deal --check deal.json")).to.contain("No lot or lease was compared");
+  });
+
+  it("name each term that differs, and take several lots for one of the file", async () => {
+    const { admin } = world.cast;
+    const [lotId, otherId] = [await letLot(), await letLot()];
+    const small = { classes: [{ principal: "10000", coupon: "9%" }] };
+    const [lot] = writeDeal().lots;
+    const check = (ids: unknown) => `deal --check deal.json --lots ${String(ids)}`;
+    const times = { months: 35, dueDays: 11, cureDays: 21, lateFee: "5%" };
+    const options = { purchase: "50000", renewal: { months: 12, rent: "90%" }, documentHash: id("other") };
+    const sla = [{ availability: "99%", credit: "10%" }];
+    const lease = { rent: "4001", deposit: "1", grade: 3, sla, ...times, ...options };
+    writeDeal({ ...small, lots: [{ model: "B200", gpus: 5, country: "CA", cost: "100001", lease }] });
+    const said = await refuse(admin, check(lotId));
+    const fields = "model gpus country cost months rent dueDays cureDays lateFee deposit tripleNet sla purchase";
+    for (const field of `${fields} renewal.months documentHash grade`.split(" "))
+      expect(said).to.match(new RegExp(`[:;] ${field}( \\(USD\\))? is `));
+    writeDeal(small, { stepUpPerYear: "1%" });
+    expect(await refuse(admin, check(lotId))).to.contain("rent[12] is 4000 on the chain and 4040 in the file");
+    writeDeal({ ...small, start: "2026-01-31" });
+    expect(await refuse(admin, check(lotId))).to.contain("start is 2026-02-01 on the chain");
+    writeDeal({ ...small, start: "2026-03-10", termMonths: 35 });
+    await run(admin, check(lotId));
+
+    writeDeal(small);
+    expect(await refuse(admin, check([lotId, otherId]))).to.contain(`Lot ${otherId} is not in the deal file`);
+    writeDeal({ ...small, lots: [lot, lot] });
+    expect(await refuse(admin, check(lotId))).to.contain('have 0 GPUs for "Lot 2"');
+    writeDeal({ ...small, lots: [{ ...lot, gpus: 8, cost: "200000", lease: { ...lot!.lease, rent: "8000" } }] });
+    await run(admin, check([lotId, otherId]));
+  });
+
+  it("limit later leases to 48 months beyond the deal, although its file says nothing of them", async () => {
+    const lotId = await letLot();
+    writeDeal();
+    expect(await run(world.cast.admin, `${creation(lotId)} --dry-run`)).to.contain("83 months");
   });
 
   it("refuse a purchase whose lease on the chain has credits that its file lacks", async () => {
@@ -240,8 +312,34 @@ describe("The ways to create a facility", function () {
     const lotId = await letLot();
     const approval = `sponsor approve --application ${await apply(lotId)} --api`;
     const contracts = as(admin);
-    for (const agent of (await readAgentSeat({ ...world, contracts })).agents)
-      await send(contracts.authority.revokeRole(ENFORCER_ROLE_ID, agent));
+    const { agents } = await readAgentSeat({ ...world, contracts });
+    const { executionDelay: delaySec } = await contracts.authority.hasRole(ENFORCER_ROLE_ID, agents[0]!);
+    for (const agent of agents) await send(contracts.authority.revokeRole(ENFORCER_ROLE_ID, agent));
     for (const line of [approval, creation(lotId)]) expect(await refuse(admin, line)).to.contain("govern grant AGENT");
+    for (const agent of agents) await send(contracts.authority.grantRole(ENFORCER_ROLE_ID, agent, delaySec));
+  });
+
+  it("stop for a sponsor whose other facility is being enforced, unless that is accepted", async () => {
+    const { admin, sponsor } = world.cast;
+    const lotId = (await as(admin).registry.lotCount()) + 1n;
+    const file = writeDeal({ start: "2026-09-01", classes: [{ principal: "10000", coupon: "9%" }] });
+    const lot = { ...file.lots[0]!, ageMonths: 7, lease: { gpuHourRate: "2" } };
+    const { registry } = as(world.cast.operator);
+    await send(registry.registerLot(1, id(lot.model), 4, 100_000n * USD, START_AT, id(`lot ${lotId}`)));
+    writeDeal({ ...file, lots: [lot] });
+    const ways = [
+      [sponsor, submission().replace("--api", "--dry-run --api")],
+      [admin, `${creation(lotId).replace(world.cast.operator.address, sponsor.address)} --dry-run`],
+    ] as const;
+    const other = as(admin).facility(world.deployment.facilities[0]!.address);
+    // No rent comes, so its dates use up its cash.
+    await world.provider.send("evm_mine", [START_AT + 160 * DAY_SEC]);
+    for (let date = 0; date < 4; date++) await send(other.distribute());
+    await world.provider.send("evm_mine", [START_AT + 200 * DAY_SEC]);
+    await send(other.declareInterestDefault(0));
+    for (const [by, line] of ways) {
+      expect(await refuse(by, line), line).to.match(/is in default and being enforced.*--accept-in-default/);
+      await run(by, line.replace("--dry-run", "--accept-in-default --dry-run"));
+    }
   });
 });

@@ -139,7 +139,7 @@ describe("the sponsor's way", function () {
     expect(printed)
       .to.contain("NVIDIA GH200 is added for good")
       .and.contain("Tranche A: 360,000.00 tUSD of 360,000.00 tUSD");
-    expect(printed).not.to.match(/differs from the deal file|was not drafted/);
+    expect(printed).not.to.match(/differs from/);
     const { applicationId, facility, lotIds } = await kept(/^applicationId: (\d+)$/m.exec(printed)![1]!);
     const shown = await apiAt(job.program.apiUrl).request<Facility>("GET", `v1/facilities/${facility!}`);
     expect(shown).to.deep.include({ state: "Performing", drawnAssets: String(600_000n * USD), cautions: [] });
@@ -268,9 +268,9 @@ describe("the sponsor's way", function () {
     expect(await ask(operator, "/lots", { lotIds: ["99"] })).to.equal("Application_BadLots");
     expect(await ask(auditor, "/closing", { reason: "no" })).to.equal("Viewer_NotAllowed");
     expect(await ask(offices.RISK, "/closing", { reason: "no\u001b[2J" })).to.equal("Text_NotPlain");
-    expect(await run(operator, `sponsor draft --application ${applicationId} --lots 1`))
-      .to.contain("Lot 1 is pledged to")
-      .and.contain("Lease 1 of lot 1 was not drafted from this application");
+    expect(await run(operator, `sponsor draft --application ${applicationId} --lots 1`, 1)).to.contain(
+      "Lot 1 with lease 1 differs from",
+    );
     await run(offices.RISK, `sponsor close --application ${applicationId} --reason no`);
     expect(await ask(operator, "/lots", { lotIds: ["1"] })).to.equal("Application_NotOpen");
     expect(await run(offices.ISSUER, `sponsor approve --application ${applicationId}`, 1)).to.contain("is closed");
@@ -296,8 +296,11 @@ describe("the sponsor's way", function () {
       await run(offices.RISK, `sponsor approve ${of}`);
 
       const { registry } = contractsAt(job.world.deployment.addresses, operator.connect(job.provider));
-      await send(registry.registerLot(1, id("NVIDIA A2"), 3, 100_000n * USD, await headAt(job.provider), id("A2")));
+      const nowAt = await headAt(job.provider);
+      for (const [salt, count] of [3, 4, 4].entries())
+        await send(registry.registerLot(1, id("NVIDIA A2"), count, 100_000n * USD, nowAt, id(`A2 ${salt}`)));
       const lotId = await registry.lotCount();
+      expect(await run(operator, `sponsor draft ${of} --lots ${lotId - 2n}`, 1)).to.contain("gpus is 3 on the chain");
       await run(operator, `sponsor draft ${of} --lots ${lotId}`);
       expect(await run(offices.ISSUER, `sponsor approve ${of}`, 1)).to.contain("nothing to approve");
       const [draft] = await (await clientOf(operator)).list<LeaseDraft>("v1/lease-drafts", "before");
@@ -315,16 +318,16 @@ describe("the sponsor's way", function () {
         "It pays 8.25 % a year (30/360) on 23 dates",
         "pays 115,000.00 tUSD in all for 24 months",
         "0.00 tUSD from month 1, 5,000.00 tUSD from month 2.",
-        `Lot ${lotId}: 3 × NVIDIA A2`,
+        `Lot ${lotId}: 4 × NVIDIA A2`,
       ];
       const proposed = await run(offices.ISSUER, `sponsor approve ${of}`);
-      expect(proposed).to.contain(`Lot ${lotId} differs from the deal file, which has 4 × NVIDIA A2`);
       for (const said of [proposed, await run(SPONSOR, "govern list")])
         for (const one of words) expect(said).to.contain(one);
-      const rename = `sponsor draft ${of} --lots 1`;
+      const rename = `sponsor draft ${of} --lots ${lotId - 1n}`;
       expect(await run(operator, rename, 1)).to.contain("ask it to cancel proposal");
       await run(operator, `sponsor draft ${of} --lots ${lotId}`);
-      await run(operator, `sponsor draft --application ${await submit({})} --lots 1`);
+      const otherPath = `v1/applications/${await submit({})}/lots`;
+      await (await clientOf(operator)).request("POST", otherPath, { lotIds: ["1"] });
       const [{ target, callData }] = (await apiAt(job.program.apiUrl).list("v1/access/operations", "before")) as [
         Operation,
       ];
@@ -339,11 +342,11 @@ describe("the sponsor's way", function () {
       const { documentHash: _, ...plain } = dossier.deal.leases[0]!;
       const leaseWarnings = async (changed: object) => {
         const other = { ...dossier, applicationId: "1", deal: { ...dossier.deal, leases: [{ ...plain, ...changed }] } };
-        return (await differencesOf(issuer, other)).flatMap(({ en }) => (en.startsWith("Lease") ? en : [])).join();
+        return (await differencesOf(issuer, other)).flatMap(({ en }) => (en.includes("differs from") ? en : [])).join();
       };
       expect(await leaseWarnings({})).to.equal("");
-      expect(await leaseWarnings({ documentHash: id("other") })).to.contain("does not name the legal contract");
-      expect(await leaseWarnings({ dueDays: 11 })).to.contain("Compare its terms");
+      expect(await leaseWarnings({ documentHash: id("other") })).to.contain("documentHash is");
+      expect(await leaseWarnings({ dueDays: 11 })).to.contain("dueDays is 10 on the chain and 11");
       expect(await listedDocuments(issuer, dossier, [])).to.deep.equal([]);
       const isRelated = async (lessee: string) =>
         (await lettingsOf(issuer, { ...dossier, lessees: [lessee] }))[0]!.terms.relatedParty;
@@ -374,7 +377,7 @@ describe("the sponsor's way", function () {
       const { admin, offices, operator, usher } = job.world.cast;
       const { authority } = contractsAt(job.world.deployment.addresses, usher.connect(job.provider));
       await send(authority.renounceRole(ROLES.ISSUER.roleId, usher.address));
-      writeDeal({}, { ownership: "loan", reserve: { debtBps: 500 } });
+      writeDeal({ lease: { gpuHourRate: "2" } }, { ownership: "loan", reserve: { debtBps: 500 } });
       const { registry } = contractsAt(job.world.deployment.addresses, operator.connect(job.provider));
       const model = id("NVIDIA H100 80GB HBM3");
       await send(registry.registerLot(1, model, 4, 100_000n * USD, await headAt(job.provider), id("own lot")));

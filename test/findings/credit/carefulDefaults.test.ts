@@ -32,7 +32,9 @@ describe("Findings: what a new facility exposes lenders to", function () {
       { ...senior, principal: "5,600,000" },
       { ...senior, name: "B", principal: "400,000" },
     ];
-    writeFileSync(file("deal.json"), JSON.stringify({ ...template, ownership: "loan", classes, fees: [] }));
+    // A lease by the hour need not be open yet.
+    const lots = [{ ...template.lots[0], lease: { gpuHourRate: "2.40" } }];
+    writeFileSync(file("deal.json"), JSON.stringify({ ...template, ownership: "loan", lots, classes, fees: [] }));
     const { admin, sponsor } = world.cast;
     const variables = {
       RACKBOND_DEPLOYMENT: "deployment.json",

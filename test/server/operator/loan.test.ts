@@ -22,6 +22,7 @@ import { BID_SHARE } from "../../../server/model/risk/bids.ts";
 import type { Advance, Financing } from "../../../server/schemas/operators.ts";
 import { addMonths } from "../../../server/protocol/calendar.ts";
 import { contractsAt, send, type Contracts } from "../../../server/protocol/contracts.ts";
+import { nameLots } from "../../../server/actions/sponsor/applying.ts";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import { TERMS } from "../../../server/protocol/leaseTerms.ts";
 import { DAY_SEC, YEAR_SEC } from "../../../server/protocol/seconds.ts";
@@ -236,20 +237,20 @@ describe("operator borrow", function () {
     const context = await borrower();
     const text = dealTextOf(await proposeLoan(context, LEASED, {}));
     const api = `--api ${program!.apiUrl}`;
-    for (const [from, to, isWarned, isOffer] of [
+    for (const [from, to, isRefused, isOffer] of [
       ["", "", false, true],
       ['"callableMonth": 1', '"callableMonth": 6', false, false],
       ['"rent": "14000', '"rent": "15000', true, false],
-      ["may leave from", "stays beyond", true, false],
+      ['"firmMonths": 1', '"firmMonths": 2', true, false],
     ] as const) {
       writeFileSync(join(world.folder, "edited.json"), text.replace(from, to));
       const said = await run(
         `sponsor submit --deal edited.json --operator ${context.account} --lessees ${lessee.address} ${api}`,
       );
       const applicationId = /applicationId: (\d+)/.exec(said)![1]!;
-      const named = await run(`sponsor draft --lots ${LEASED} --application ${applicationId} ${api}`);
-      const found = [named.includes("was not drafted"), (await appliedLoanOf(context, applicationId)) !== undefined];
-      expect(found, to).to.deep.equal([isWarned, isOffer]);
+      const named = await run(`sponsor draft --lots ${LEASED} --application ${applicationId} ${api}`, isRefused);
+      const found = [named.includes("differs from"), (await appliedLoanOf(context, applicationId)) !== undefined];
+      expect(found, to).to.deep.equal([isRefused, isOffer]);
       await run(`sponsor close --reason tried --application ${applicationId} ${api}`);
     }
   });
@@ -303,12 +304,13 @@ describe("operator borrow", function () {
     const classes = [{ principal: "50k", coupon: "9%", upfrontFee: "1%" }];
     const deal = { name: "own", ownership: "loan", start: "2026-03-01", termMonths: 24, lots, classes };
     writeFileSync(join(world.folder, "own.json"), JSON.stringify(deal));
+    const context = await borrower();
     const askedOf = async (borrower: Wallet, tenant: Wallet, lotId?: bigint) => {
       const said = await run(
         `sponsor submit --deal own.json --operator ${borrower.address} --lessees ${tenant.address} ${api}`,
       );
       const application = `--application ${/applicationId: (\d+)/.exec(said)![1]!} ${api}`;
-      if (lotId !== undefined) await run(`sponsor draft --lots ${lotId} ${application}`);
+      if (lotId !== undefined) await nameLots(context, application.split(" ")[1]!, [String(lotId)]);
       const shown = await run(`sponsor show ${application}`);
       for (const text of [said, shown]) expect(text).to.contain("No upfront fee would be paid.");
       await run(`sponsor close --reason tried ${application}`);
@@ -344,7 +346,7 @@ describe("operator borrow", function () {
       expect(loan.allInRateBps - loan.rateBps).to.be.within(150, 300);
       expect(await run("deal --check loan.json"))
         .to.contain("no faults")
-        .and.contain("The lessee may leave from 2027-01-02")
+        .and.contain("Exit: the lessee may leave from 2027-01-")
         .and.contain(id("lease"));
 
       show = /Follow it with: rackbond (.*)/.exec(await borrow(applying()))![1]!;

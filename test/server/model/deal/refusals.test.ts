@@ -15,6 +15,9 @@ import { measureGap } from "../../../../server/model/loanGap.ts";
 import { scheduleOf } from "../../../../server/model/schedule.ts";
 import { RESIDUAL_BPS } from "../../../../server/protocol/hardware/gpuModels.ts";
 import { YEAR_SEC } from "../../../../server/protocol/seconds.ts";
+import { leadCourse } from "../../../../server/model/risk/course.ts";
+import { economyOf } from "../../../../server/model/risk/economy.ts";
+import { plannedRent } from "../../../../server/model/risk/lettings.ts";
 import { DEAL_RULES } from "../../../../server/schemas/applications.ts";
 import type { Changes } from "./files.ts";
 
@@ -323,7 +326,35 @@ describe("An accepted risk", () => {
   });
 });
 
+describe("A lease that its lessee can leave", () => {
+  const exit = { firmMonths: 12 };
+
+  it("counts only its firm months against the debt", () => {
+    const senior = { balloon: "2m" };
+    expect([listCodes(loan({ senior })), listCodes(purchase())]).to.deep.equal([[], []]);
+    expect(measure(loan({ senior, lease: { exit } }))).to.be.above(0);
+    expect(tell(purchase({ lease: { exit } }))).to.contain("needs rent that no listed lease promises");
+  });
+
+  it("has its later months follow the market in the credit report", () => {
+    const rentIn = (month: number, lease: object) => {
+      const start = economyOf(parse(loan({ lease })));
+      return plannedRent(start.leases[0]!, leadCourse(start), month);
+    };
+    expect([rentIn(11, { exit }), rentIn(12, {})]).to.deep.equal([448_512e6, 448_512e6]);
+    expect(rentIn(12, { exit })).to.be.closeTo(448_512e6 * 0.9 * 0.85, 1);
+  });
+});
+
 describe("A stored application", () => {
+  it("keeps its later leases without a limit, where a new one gets 48 months or its renewal", () => {
+    const limitOf = (dealRules: number, lease = {}) =>
+      dealIn(JSON.stringify(purchase({ lease, letting: undefined, calendar: undefined })), rulesOf({ dealRules }))
+        .letting!.maxMonths;
+    const renewal = { months: 60, rent: "90%" };
+    expect([limitOf(3), limitOf(DEAL_RULES), limitOf(DEAL_RULES, { renewal })]).to.deep.equal([0, 83, 95]);
+  });
+
   it("keeps the floor that its file gave when it was submitted", () => {
     const editions = [{}, { dealRules: 2 }, { dealRules: 3 }, { dealRules: DEAL_RULES }];
     const floors = editions.map((one) => dealIn(JSON.stringify(TEMPLATE), rulesOf(one)).auction.floorBps);
