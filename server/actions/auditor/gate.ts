@@ -1,6 +1,6 @@
 import { INVENTORY_LEVEL } from "../../audit/inventory.ts";
 import { isLocalChain } from "../../protocol/localChain.ts";
-import { demand, Refusal } from "../../protocol/refusal.ts";
+import { demand } from "../../protocol/refusal.ts";
 import { searchedEvents } from "../../protocol/searches.ts";
 import { isUeid, namesOf } from "../../protocol/telemetry/boardNames.ts";
 import { hasRealMoney } from "../../protocol/testMoney.ts";
@@ -95,8 +95,10 @@ async function compareWithOthers(chain: Chain, { lotId, boards, rows, hasEachGpu
   if ((await chain.contracts.registry.evidenceClass(lotId)) > 0n) return passed;
   if (comparison?.isBound === true && (await isFacilityRenewal(chain, lotId))) return passed;
   const cause: Text = withheld === undefined ? DUPLICATE_WORDS.noEvents : DUPLICATE_WORDS.withheld(withheld);
-  if (!(await isInFacility(chain, lotId)))
-    throw new Refusal("Attestation_ListWithheld", { en: cause.en, ja: cause.ja });
+  demand(await isInFacility(chain, lotId), "Attestation_ListWithheld", {
+    en: `${cause.en} Nothing was attested. Try again when the GPUs can be compared.`,
+    ja: `${cause.ja}証明は行われていません。照合できるようになってからやり直してください。`,
+  });
   return { warnings: [stopping("uncompared", cause), ...texts.filter((text) => text !== cause)], comparison };
 }
 

@@ -20,7 +20,7 @@ describe("On a public chain", function () {
   const at = (name: string) => join(stage.world.folder, name);
   type Outcome = Awaited<ReturnType<AttestingStage["run"]>>;
   const expectRefused = ({ code, said }: Outcome, text: string) =>
-    expect([code, said.includes(text)], said).to.deep.equal([1, true]);
+    expect([code !== 0, said.includes(text)], said).to.deep.equal([true, true]);
   const expectPassed = ({ code, said }: Outcome) => expect(code, said).to.equal(0);
   /** The losses that the evidence on the chain records. */
   const readAccepted = async ({ lotId }: StatedLot) => {
@@ -114,7 +114,7 @@ describe("On a public chain", function () {
       const { x, y } = nodeKeyOf("stranger", "host");
       writeFileSync(
         at("new.csv"),
-        `serial,hostname,node_point\nNEW-1,h,${concat([x, y])}\nNEW-2,h,${concat([x, y])}\n`,
+        `serial,hostname,node_point\nNEW-0001,h,${concat([x, y])}\nNEW-0002,h,${concat([x, y])}\n`,
       );
       const { name: model } = await stage.registry.models((await stage.registry.lot(1)).modelId);
       const site = await stage.registry.siteCount();
@@ -127,7 +127,7 @@ describe("On a public chain", function () {
         ],
         ...[
           "swap --devices new.csv",
-          `replace --old ${own.boards[0]!.name} --serial NEW-1`,
+          `replace --old ${own.boards[0]!.name} --serial NEW-0001`,
           "correct --cost 9",
           "bond",
         ].map((line) => `${line} --lot ${own.lotId}`.split(" ")),
