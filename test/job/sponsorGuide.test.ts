@@ -7,6 +7,7 @@ import Fastify from "fastify";
 import { encodeBytes32String, id, toUtf8Bytes, Wallet } from "ethers";
 
 import type { Call } from "../../server/actions/action.ts";
+import { verdictOf } from "../../server/actions/risks.ts";
 import { planApproval, requestOf } from "../../server/actions/sponsor/approval.ts";
 import { clausesOf } from "../../server/actions/sponsor/callWords.ts";
 import { listedDocuments } from "../../server/actions/sponsor/documents.ts";
@@ -219,6 +220,16 @@ describe("the sponsor's way", function () {
     const issuer = await issuerContext();
     const stranger = { ...(await dossierOf(issuer, applicationId)), operator: offices.RISK.address };
     expect(await planApproval(issuer, stranger).catch(codeOf)).to.equal("Config_Borrower");
+    // On a public chain, a token with other code than the test token's is real money.
+    const { asset } = issuer.deployment.addresses;
+    const [code, dossier] = [await job.provider.getCode(asset), await dossierOf(issuer, applicationId)];
+    const listLosses = async (assetCode: string) => {
+      await job.provider.send("hardhat_setCode", [asset, assetCode]);
+      const plan = await planApproval({ ...issuer, deployment: { ...issuer.deployment, chainId: 84_532 } }, dossier);
+      return verdictOf(plan).stops.map(({ loss }) => loss);
+    };
+    expect(await listLosses(`${code}00`)).to.include("noHandover");
+    expect(await listLosses(code)).not.to.include("noHandover");
     const clauses = await clausesOf(issuer, (await requestOf(issuer, stranger))!.calls[0]!);
     expect(clauses.find(({ label }) => label.en === "WARNING")!.text.en).to.contain("does not operate these lots");
 
