@@ -25,12 +25,10 @@ const READING = [
   "compute positions",
 ];
 
-/** These take no key, but a Safe's owners and the agents sign what they give. */
-const SIGNED_ELSEWHERE = ["multisig check", "operator agents"];
-
 function isReading(verb: Command): boolean {
   const name = `${verb.parent?.name() ?? ""} ${verb.name()}`;
-  if (!verb.options.some(({ long }) => long === "--gas-key")) return !SIGNED_ELSEWHERE.includes(name);
+  // The agents sign their readings for the contracts in their settings.
+  if (!verb.options.some(({ long }) => long === "--gas-key")) return name !== "operator agents";
   return READING.includes(name) && verb.getOptionValue("apply") !== true;
 }
 

@@ -97,7 +97,7 @@ describe("command lines that only name their content", () => {
     return leaseId === 0n ? "none" : String((await s.contracts.leases.lease(leaseId)).terms.baseRentAssets);
   };
   const drafted = async (variables = {}) => {
-    const line = `rackbond operator lease draft --json --lot ${FREE} --lessee ${s.bob.address} --rent 14000 --months 36`;
+    const line = `rackbond operator lease draft --json --lot ${FREE} --lessee ${s.bob.address} --rent 14000 --months 36 --prepaid-months 1`;
     const own = JSON.parse(await done(s.cast.operator, line, variables)) as LeaseDraft;
     await done(s.bob, `rackbond lessee sign --draft ${own.draftId}`);
     return own;
@@ -280,6 +280,7 @@ describe("command lines that only name their content", () => {
         paymentFrequency: "quarterly",
         start: "2026-02-10",
         auction: { floorBps: 5_000 },
+        letting: { extraMonths: 48 },
       });
       await drafting(applicationId);
       const { operator, admin } = s.cast;

@@ -45,7 +45,6 @@ describe("a command on a public chain", function () {
         `credential sign --holder ${STRANGER.address} --country Japan --category Professional`,
         `operator borrow --lot ${FREE} --apply`,
         `operator agents --lot ${FREE}`,
-        "multisig check --safe-file batch.json",
         `attest --lot ${FREE} --identities none --as ${s.bob.address}`,
       ])
         await expectRefused(s.alice, line, "name it with --deployment", NO_FILE);

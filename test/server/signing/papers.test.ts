@@ -188,7 +188,7 @@ describe("papers that are signed beside a false portal", () => {
 
   it("a first prospectus has the chain's early exit, facility and lots", async () => {
     const { operator, admin } = s.cast;
-    const lease = { rent: "12000" };
+    const lease = { rent: "12000", exit: { firmMonths: 6, noticeDays: 30 } };
     const lots = [{ model: MODEL.name, gpus: 8, country: "US", cost: "200000", lease }];
     const classes = [{ principal: "50000", coupon: "8.25%" }];
     s.write("deal.json", { name: "own", ownership: "loan", start: "2026-03-01", termMonths: 24, lots, classes });
