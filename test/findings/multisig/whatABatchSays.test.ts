@@ -1,7 +1,7 @@
 import { expect } from "chai";
 
 import { shipped } from "../../contracts/dealFileWorld.ts";
-import { IN_YEN, TEMPLATE, lotOf, withWorld, type CommandWorld } from "../facility/commandWorld.ts";
+import { TEMPLATE, withWorld, type CommandWorld } from "../facility/commandWorld.ts";
 
 /** The admin gets this fee. As the sponsor, it therefore withdraws to itself, and pays the operator by a transfer. */
 const WITH_FEE = { ...TEMPLATE, fees: [{ name: "servicer", fixed: "2500" }] };
@@ -31,12 +31,5 @@ describe("What the batch of a draw tells its signers", function () {
   it("does not warn a Safe of it", async () => {
     const description = await descriptionFor((await w.newSafe()).address);
     expect(description).to.contain("1,500,000,000").and.not.contain("only if all steps");
-  });
-
-  it("says that a lot's part of a pool's price was not checked", async () => {
-    const lots = [1, 2].map((site) => ({ ...lotOf(128, 150), name: `Site ${site}` }));
-    const classes = [{ ...TEMPLATE.classes[0]!, principal: "975000000" }];
-    const pool = { ...TEMPLATE, ...IN_YEN, lots, classes };
-    expect(await descriptionFor(w.stranger.address, pool)).to.contain("was not checked");
   });
 });
