@@ -7,13 +7,14 @@ import { Transaction, Wallet, id } from "ethers";
 import { readDeployment } from "../../server/cli/commandContext.ts";
 import type { StepState } from "../../server/cli/deploy/state.ts";
 import { OFFICES, ROLES } from "../../server/deploy/governance.ts";
-import { batchText } from "../../server/protocol/safe.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
 import { INVESTOR_CATEGORIES } from "../../server/protocol/deal.ts";
 import { PERMITS, selectorOf } from "../../server/protocol/permits.ts";
+import { batchText } from "../../server/protocol/safe.ts";
 import { DAY_SEC } from "../../server/protocol/seconds.ts";
 import { TestStable__factory } from "../../types/factories/mocks/TestStable__factory.ts";
 import { blocks } from "../docs/markdown.ts";
+import { cardOf, writeCards } from "../server/cli/cards/signed.ts";
 import { runHere, runShell } from "../worlds/commands.ts";
 import {
   AUDITOR,
@@ -168,12 +169,30 @@ describe("the launch of the guide to a first deal, on a public chain", function 
     expect(await refusal(DEPLOYER, line)).to.match(/lacks its bond.* add --accept-unbonded-oracles/);
     await run(DEPLOYER, `${line} --accept-unbonded-oracles`);
     await withTestMoney(() => run(DEPLOYER, line));
+    const cards = ORACLES.with(0, NEWCOMER).map(
+      async (key, n) => [`${n}.json`, await cardOf(key, `f${n}`, { chainId: CHAIN_ID })] as const,
+    );
+    writeCards(stage.folder, Object.fromEntries(await Promise.all(cards)));
+    const relisting = "deploy oracles --oracle-cards cards --dry-run";
+    expect(await refusal(DEPLOYER, relisting)).to.contain("add --accept-unbonded-oracles.");
+    await run(DEPLOYER, `${relisting} --accept-unbonded-oracles`);
     await postBond(NEWCOMER.address);
     expect(await refusal(DEPLOYER, line)).to.contain("first send that much");
     await send(
       TestStable__factory.connect(asset, DEPLOYER.connect(stage.provider)).mint(addresses().authority, 10_000),
     );
     await run(DEPLOYER, line);
+    const [to, data] = [
+      addresses().telemetry,
+      as(DEPLOYER).telemetry.interface.encodeFunctionData("setConfig", [signers, 1, 1_800_000_000]),
+    ];
+    writeFileSync(
+      join(stage.folder, "bare.json"),
+      batchText({ chainId: CHAIN_ID, from: DEPLOYER.address, calls: [{ to, data }] }),
+    );
+    expect(await refusal(DEPLOYER, "govern send bare.json")).to.match(
+      /lacks the calls.* add --accept-unbonded-oracles/,
+    );
   });
 
   it("hands over only to an administrator without another seat, and leaves the deployer no office", async () => {
