@@ -244,7 +244,8 @@ describe("the loan on a leased lot", () => {
     // 77.6 %, but that would have a gap.
     expect(classes[1]!.amount).to.equal(79_576 - 48_600 + 1_215);
     expect(collateral.loanToValue).to.be.closeTo((0.776 * 48_600) / 50_300, 0.001);
-    expect(reportOf({ ...old, isRated: true }).collateral.loanToValue).to.be.closeTo(0.179, 0.001);
+    // A rated lessee's rent counts only for the months that it cannot leave.
+    expect(reportOf({ ...old, isRated: true }).collateral.loanToValue).to.be.closeTo(0.357, 0.001);
     // A cheap lease still lowers the value.
     const cheap = reportOf(lotWith({ baseRentAssets: 6_000n * USD })).collateral;
     expect(cheap.loanToValue).to.be.above(cheap.loanToHardware!);
@@ -253,7 +254,7 @@ describe("the loan on a leased lot", () => {
   it("has the cover and the interest of its credit report, also where the fee falls short of the bills", () => {
     for (const steps of [[], [{ fromPeriodIndex: 24, rentBps: 6_000 }], [{ fromPeriodIndex: 12, rentBps: 13_000 }]])
       for (const dueDays of [10, 30]) {
-        const loan = largestLoan(lotWith({ steps }, dueDays), at("2027-02-05"));
+        const loan = largestLoan(lotWith({ steps, exit: { ...EXIT, minPeriodCount: 36 } }, dueDays), at("2027-02-05"));
         const start = economyOf(parseDeal("loan", loan.file).content);
         const dates = caseOf(start, leadCourse(start)).dates.slice(0, loan.monthCount);
         // The offer names its weakest date, and the report its weakest three in a row.
