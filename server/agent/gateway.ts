@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -7,7 +7,6 @@ import { replaceFileSync } from "../base/disk.ts";
 import { messageOf } from "../base/failure.ts";
 import { takeLock } from "../base/lock.ts";
 import { makeToken } from "../base/tokens.ts";
-import { readSecret } from "../keys/secrets.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { epochStartAt } from "../protocol/units.ts";
 import { startGatewayMetrics } from "./gatewayMetrics.ts";
@@ -70,7 +69,7 @@ function keepToken({ folder, log, prometheus }: GatewaySettings): string {
   const file = join(folder, "gateway.token");
   if (!existsSync(file)) replaceFileSync(file, `${makeToken()}\n`);
   if (prometheus === undefined) log(`Prometheus must write with the bearer token in ${file}`);
-  return readSecret(file, "the token file");
+  return readFileSync(file, "utf8").trim();
 }
 
 /** Pulls or receives the metrics of several hosts from Prometheus, and signs a reading for each host and epoch. */

@@ -8,7 +8,7 @@ import type { KeeperProbe } from "../schemas/status.ts";
 import { limitConnections } from "./connections.ts";
 import type { Api } from "./http.ts";
 import { requestMetrics } from "./metrics.ts";
-import { guardMetrics } from "./routes/metrics.ts";
+import { guardMetrics } from "./metricsGuard.ts";
 import { gasMetrics, type GasFigures } from "./statusMetrics.ts";
 
 // The keeper's port. It answers from memory, so no request reaches the node.

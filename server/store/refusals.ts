@@ -23,7 +23,7 @@ export function explainConnection(error: unknown, config: pg.ClientConfig): Fail
   const failed = (why: string) => new Failure("Store_Unreachable", `the database ${why}`, { cause: error });
   if (certificate !== undefined) return failed(`is not trusted: ${certificate}; or check DATABASE_URL`);
   if (message.includes("does not support SSL"))
-    return failed("has no TLS; turn that on, or in a private network add sslmode=disable to DATABASE_URL");
+    return failed("has no TLS; add sslmode=disable to DATABASE_URL if the network is private, or else turn TLS on");
   if (TLS_WANTED.test(message))
     return failed(
       `refuses the connection: ${message}; add sslmode=verify-full to DATABASE_URL, or have its administrator admit this user and host`,

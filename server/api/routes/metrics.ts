@@ -1,30 +1,15 @@
-import type { onRequestHookHandler } from "fastify";
 import { Registry } from "prom-client";
 import { Type } from "typebox";
 import type { Config } from "../../base/config.ts";
-import { isForwarded } from "../../base/forwarded.ts";
 import { NoQuerySchema } from "../../schemas/api.ts";
 import { Address, strict } from "../../protocol/schemaTypes.ts";
 import type { Api } from "../http.ts";
+import { guardMetrics } from "../metricsGuard.ts";
 import { answers } from "../openapi.ts";
-import { HttpProblem } from "../problems.ts";
 import { givenAddress } from "./parameters.ts";
 
 const text = Type.String({ description: "Prometheus text format, version 0.0.4" });
 const MEASURES = { 200: { content: { "text/plain": { schema: text } }, description: "Measures" } as never };
-
-/** The hook that keeps a server's own metrics from requests that come through a proxy. */
-export function guardMetrics({ forwardedMetrics }: Pick<Config, "forwardedMetrics">): onRequestHookHandler {
-  return ({ headers }, _reply, done) => {
-    if (forwardedMetrics !== "on" && isForwarded(headers))
-      throw new HttpProblem(
-        403,
-        "Metrics_Forwarded",
-        "/metrics does not answer through a proxy; ask the service's own port, or set RACKBOND_FORWARDED_METRICS=on there",
-      );
-    done();
-  };
-}
 
 /** The metrics for Prometheus. */
 export function metricsRoutes(app: Api, config: Config, read: () => Promise<{ type: string; text: string }>): void {
