@@ -1,12 +1,12 @@
-import type { onRequestHookHandler } from "fastify";
+import type { IncomingMessage } from "node:http";
 
 import type { Config } from "../base/config.ts";
 import { isForwarded } from "../base/forwarded.ts";
 import { HttpProblem } from "./problems.ts";
 
 /** The hook that keeps a server's own metrics from requests that come through a proxy. */
-export function guardMetrics({ forwardedMetrics }: Pick<Config, "forwardedMetrics">): onRequestHookHandler {
-  return ({ headers }, _reply, done) => {
+export function guardMetrics({ forwardedMetrics }: Pick<Config, "forwardedMetrics">) {
+  return ({ headers }: Pick<IncomingMessage, "headers">, _reply: unknown, done: () => void): void => {
     if (forwardedMetrics !== "on" && isForwarded(headers))
       throw new HttpProblem(
         403,
