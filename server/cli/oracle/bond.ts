@@ -67,7 +67,7 @@ async function posting(
   cards: readonly OracleCard[],
   asked: bigint | undefined,
 ): Promise<Plan> {
-  const { account, asset, contracts, deployment } = context;
+  const { account, contracts, deployment } = context;
   const { bonds, telemetry } = contracts;
   const bondId = await bonds.oracleBondId(oracle);
   const [standingAssets, requiredAssets, signers] = await Promise.all([
