@@ -129,10 +129,13 @@ export function isStopped({ accepting = {}, note }: Exit, text: string, stops: r
 
 /** Offers due calls as steps. The refusal of a call that is usually not due is not noted. */
 export async function callerOf(exit: Exit): Promise<Caller> {
-  const offer: Caller["attempt"] = async ({ method, args, verb, text, notDue }) => {
+  const offer: Caller["attempt"] = async ({ method, args, verb, text, notDue, stop }) => {
     const { to, data } = await method.populateTransaction(...args);
     const refusal = await refusalOf(exit, { to, data });
-    if (refusal === undefined) return (await exit.offer({ text, to, data })) ? undefined : "NotSent";
+    if (refusal === undefined)
+      return !isStopped(exit, text, stop ? [stop] : []) && (await exit.offer({ text, to, data }))
+        ? undefined
+        : "NotSent";
     // The close is what a holder winds up for, so the holder is told what delays it.
     if (notDue === undefined || verb === "close") exit.note(`Cannot ${text}: ${reasonOf(refusal)}`);
     return refusal.code;

@@ -207,7 +207,7 @@ describe("the guide for operators", function () {
       await done(`pledge --lot ${financed} --facility "Rackbond Three"`, own);
       await done(`pledge --lot ${financed} --withdraw`, own);
       expect(await job.program.contracts.registry.lienOfferedTo(financed)).to.equal(ZeroAddress);
-      await done(`pledge --lot ${financed} --facility "Rackbond Two"`, own);
+      await done(`pledge --lot ${financed} --facility "Rackbond Two" --accept-others-deal`, own);
       await refused(`draw --lot ${financed} --dry-run`, sponsor, "The facility is still raising money");
       const { facility } = await done(`pledge --lot ${financed} --facility "Rackbond Three"`, own);
       const offered = await api.list<LotDetail>("v1/lots", "after", { offeredTo: facility! });

@@ -135,7 +135,7 @@ describe("a lending market without a keeper", function () {
     await prepay();
     await w.give(w.cast.sponsor, 2n * w.costAssets);
     await run(w.holder, "exit claim --yes");
-    await run(w.cast.sponsor, "workout pay-off");
+    await run(w.cast.sponsor, `workout pay-off --operator ${w.cast.operator.address}`);
     expect(await w.contracts.markets.isWindingUp(w.params)).to.equal(true);
     await run(lender, "invest withdraw --amount all");
     expect(await w.contracts.markets.isWindingUp(w.params)).to.equal(false);

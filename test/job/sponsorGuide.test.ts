@@ -243,8 +243,9 @@ describe("the sponsor's way", function () {
     );
     await job.demo!.answer();
     await run(SPONSOR, `sponsor start-funding --facility ${facility}`);
-    for (const [, line] of (await show()).matchAll(/rackbond (sponsor draw .* --pay operator)/g))
-      await run(SPONSOR, line!);
+    expect(await show()).not.to.contain("--pay operator");
+    for (const payee of ["sponsor", "operator"])
+      await run(SPONSOR, new RegExp(`rackbond (sponsor draw .* --pay ${payee})`).exec(await show())![1]!);
     await run(SPONSOR, `sponsor start-performing --facility ${facility}`);
     expect(await show())
       .to.contain("11,984.50 tUSD drawn")

@@ -126,7 +126,10 @@ async function run(verb: Verb, holder: Holder, chain: Chain): Promise<void> {
     await verb.run(
       {
         ...holder,
-        accepting: { acceptUnbackedLoan: (part("accept") as HTMLInputElement).checked },
+        accepting: {
+          acceptUnbackedLoan: (part("accept") as HTMLInputElement).checked,
+          acceptBrokenLease: (part("acceptLease") as HTMLInputElement).checked,
+        },
         offer: (step, effects) => offer(chain, step, effects),
         note: showLine,
         remark: showLine,

@@ -13,6 +13,7 @@ import { optional } from "../fields.ts";
 import { amount, figureText } from "../figures.ts";
 import { hourField, period, receiverField } from "../quantities.ts";
 import { leading } from "../ranks.ts";
+import { stopping } from "../risks.ts";
 import { keyWarnings } from "./accessKey.ts";
 import { demandTrueRight, bookOf, hasHandOver, marketOf, seriesOf } from "./book.ts";
 import { ALLOCATION, gpusField, KEY, priceField, RIGHT, SERIES } from "./fields.ts";
@@ -73,6 +74,7 @@ export const RESELL = defineAction({
   title: { en: "List for resale", ja: "転売に出品" },
   about: "offer a right to other buyers until it begins",
   fields: { ...HELD, price: priceField(LABELS.price, "price of one GPU-hour") },
+  losses: ["price"],
   async plan(context, { price: priceAssets, ...input }): Promise<Plan> {
     const part = await partOf(context, input);
     const totalAssets = unitsOf(part, part.gpuCount) * priceAssets;
@@ -97,7 +99,7 @@ export const RESELL = defineAction({
           after: amount(totalAssets, context.asset),
         }),
       ],
-      warnings: 2n * priceAssets < input.right.priceAssets ? [cheap] : isHeld ? [held] : [],
+      warnings: 2n * priceAssets < input.right.priceAssets ? [stopping("price", cheap)] : isHeld ? [held] : [],
       preview: { ...part, priceAssets, totalAssets },
       outcome: (receipts) => ({ listingId: eventsIn(context, receipts, "RightListed")[0]!.listingId }),
     });

@@ -2,6 +2,7 @@ import type { BaseContractMethod, ContractTransactionResponse } from "ethers";
 
 import type { FacilityInterface } from "../../../types/facility/Facility.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
+import type { Stop } from "../../protocol/losses.ts";
 import type { Filing } from "../../protocol/telemetry/report.ts";
 import type { Wait } from "../../protocol/waits.ts";
 import type { MarketPlace } from "../lending/marketNow.ts";
@@ -29,6 +30,8 @@ export interface DueCall {
   readonly notDue?: readonly string[];
   /** The latest time whose meter the call reads, if it reads any. The caller records the meters first. */
   readonly lastMeterAt?: bigint;
+  /** A loss that the call brings. Only a holder is offered such a call. */
+  readonly stop?: Stop | undefined;
 }
 
 /** What an attempt returns if its call is due, but has failed or was put off. */

@@ -2,8 +2,7 @@ import { answerOr, answerOrRefusal } from "../../protocol/contracts.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 import { chainTimeAt, type ActionContext, type Effect } from "../action.ts";
-import type { Text } from "../figures.ts";
-import { stopping, type Warning } from "../risks.ts";
+import { stopping, verdictOf, type Warning } from "../risks.ts";
 import { rememberOnly, seenUnder } from "../seen.ts";
 import { inCents } from "./amounts.ts";
 
@@ -32,10 +31,6 @@ const WORDS = {
   changed: {
     en: "Evidence has become void since your first run with this limit. The operator has changed the lot's devices or hosts, so it was not checked whether an auditor has revoked it.",
     ja: "この上限で最初に実行した後に証明が無効になりました。GPU事業者がGPUまたはホストを変更しているため、監査人による取り消しかどうかは確認していません。",
-  },
-  firstRun: {
-    en: "This machine knows no earlier run with this limit, so it has not checked whether the lot's evidence was revoked since you chose it.",
-    ja: "このマシンにはこの上限での実行記録がないため、上限を決めた後にロットの証明が取り消されたかどうかは確認していません。",
   },
 };
 
@@ -74,24 +69,34 @@ export function evidenceEffects({ asset }: ActionContext, { lotId, evidenceClass
   ];
 }
 
-/** Says why a lot has no evidence. That stops a buyer who has stated no limit, unless an attestation has only expired. */
-export function evidenceWarnings({ evidenceClass, attestedClass, isFrozen }: LotEvidence, hasLimit = false): Warning[] {
+/** Says why a lot has no evidence. That stops a buyer without a standing bid, unless an attestation has only expired. */
+export function evidenceWarnings(
+  { evidenceClass, attestedClass, isFrozen }: LotEvidence,
+  isStanding = false,
+): Warning[] {
   if (evidenceClass > 0) return [];
   if (!isFrozen && attestedClass > 0) return [WORDS.expired];
   const text = isFrozen ? WORDS.frozen : WORDS.void;
-  return [hasLimit ? text : stopping("uncheckedLot", text)];
+  return [isStanding ? text : stopping("uncheckedLot", text)];
 }
 
 /**
  * A limit is chosen for the lot as the first run with it found it. This refuses evidence that has become void since, while
  * the operator changed nothing, because only an auditor can do that. The operator must not be able to shut bids out.
+ * A bid stands only from a run at which the lot had an attestation, because a new machine cannot know why it has none.
  */
-export async function bindStandingBid(context: ActionContext, evidence: LotEvidence, limit: string): Promise<Text[]> {
-  if (context.memory === undefined) return [];
+export async function bindStandingBid(
+  context: ActionContext,
+  evidence: LotEvidence,
+  limit: string,
+): Promise<Warning[]> {
   const { lotId, attestedClass } = evidence;
   const name = `evidence of lot ${lotId} for a bid of ${limit}`;
   const [last] = await seenUnder(context, name);
-  const firstClass = Number(last?.["class"] ?? attestedClass);
+  const isNew = last === undefined || last["class"] === "0";
+  const warnings = evidenceWarnings(evidence, !isNew);
+  if (verdictOf({ warnings }).stops.length > 0) return warnings;
+  const firstClass = isNew ? attestedClass : Number(last["class"]);
   const changes = String(await answerOr(context.contracts.registry.changeCount(lotId), 0n));
   const hasFallen = attestedClass < firstClass;
   const isRevoked = hasFallen && (last!["state"] === "revoked" || last!["changes"] === changes);
@@ -105,5 +110,5 @@ export async function bindStandingBid(context: ActionContext, evidence: LotEvide
   demand(!isRevoked, "Seen_Changed", {
     en: `Lot ${lotId} was attested to evidence class ${firstClass} when you first bid ${limit} for it, but an auditor has revoked evidence since, and it is attested to class ${attestedClass} now. Nothing was signed. Ask what has happened to the hardware. If you still want it, choose a limit that you have not used; a cent less is enough.`,
   });
-  return last === undefined ? [WORDS.firstRun] : hasFallen ? [WORDS.changed] : [];
+  return [...warnings, ...(hasFallen ? [WORDS.changed] : [])];
 }

@@ -6,6 +6,7 @@ import type { Advance } from "../../schemas/operators.ts";
 import type { ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
 import { lotsOf } from "../pledged.ts";
+import { stopping, type Warning } from "../risks.ts";
 import { formatterOf, namedUnitOf } from "./amounts.ts";
 import { budgetAssetsOf } from "./salePrice.ts";
 
@@ -26,9 +27,15 @@ function borrowerWarnings(borrower: string | null, operator: string): Text[] {
   ];
 }
 
+/** No contract makes a sponsor pass the price on, so a sale through another sponsor stops. */
+function listSaleWarnings(sale: Text, sponsor: string, operator: string): Warning[] {
+  return [BigInt(sponsor) === BigInt(operator) ? sale : stopping("othersDeal", sale), FOR_GOOD];
+}
+
 /** What a lot's operator has to know before it offers the lot. `amount` formats the facility's token. */
-export function offerWarnings(advance: Advance, operator: string, amount: (assets: string) => string): Text[] {
+export function offerWarnings(advance: Advance, operator: string, amount: (assets: string) => string): Warning[] {
   const { ownership, borrower, sponsor, stage } = advance;
+  // Only a demo has a loan that takes the lots of others than its borrower.
   if (ownership !== "purchase") return borrowerWarnings(borrower, operator);
   if (stage === "Pledged") return [FOR_GOOD];
   const most = amount(advance.advanceAssets);
@@ -36,7 +43,7 @@ export function offerWarnings(advance: Advance, operator: string, amount: (asset
     en: `You are SELLING this hardware. The price is what the sponsor draws, at most ${most}, and it is paid to the sponsor ${sponsor}. The first draw makes the sale, however small it is.`,
     ja: `これはハードウェアの売却です。代金はスポンサーが引き出す額（最大${most}）で、スポンサー${sponsor}に支払われます。金額にかかわらず、最初の引き出しで売却が成立します。`,
   };
-  return [sale, FOR_GOOD];
+  return listSaleWarnings(sale, sponsor, operator);
 }
 
 type Successor = Pick<Lender, "address"> & Partial<Lender>;
@@ -49,11 +56,12 @@ export async function successorWarnings(
   context: ActionContext,
   from: string,
   { address, advanceBps = BPS, initialReserveAssets = 0n }: Successor,
-): Promise<Text[]> {
+): Promise<Warning[]> {
   const { contracts, account } = context;
   const successor = contracts.facility(address);
   const [old, next] = await Promise.all([ownershipOf(contracts.facility(from)), ownershipOf(successor)]);
-  if (next.ownership !== "purchase") return borrowerWarnings(next.borrower, account);
+  if (next.ownership !== "purchase")
+    return borrowerWarnings(next.borrower, account).map((text) => stopping("othersDeal", text));
   if (old.ownership === "purchase") return [FOR_GOOD];
   let mostAssets = 0n;
   for (const lotId of await lotsOf(context, from))
@@ -67,5 +75,5 @@ export async function successorWarnings(
     en: `The successor is a purchase, so you are SELLING your hardware, for at most ${most}. That money pays the holders of the present facility, and any rest goes to the sponsor ${sponsor}.`,
     ja: `借り換え先は買取型のため、これはハードウェアの売却です。代金は最大${most}で、現在の案件の保有者に支払われ、残額はスポンサー${sponsor}が受け取ります。`,
   };
-  return [sale, FOR_GOOD];
+  return listSaleWarnings(sale, sponsor, account);
 }

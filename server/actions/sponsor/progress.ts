@@ -267,9 +267,11 @@ async function facilityStages(
 
   const lines: Text[] = isRaising || isFunding ? [drawDeadlineText(await fundingEndAt(facility, raiseUntilAt))] : [];
   const moves: Move[] = [];
+  // Until the last listed lot is drawn on, the facility pays nothing that could be passed on.
+  const missingCount = isFunding ? await facility.missingLotCount() : 0n;
+  const payees = PAYEES.filter(({ pay }) => pay === "sponsor" || missingCount <= 1n);
   // A draw that was interrupted before its withdrawal is offered again.
-  const hasClaim =
-    isFunding && (await facility.claimableAssets(sponsor)) > 0n && (await facility.missingLotCount()) === 0n;
+  const hasClaim = isFunding && (await facility.claimableAssets(sponsor)) > 0n && missingCount === 0n;
   for (const lot of lotIds.map(BigInt)) {
     const drawnAssets = await facility.drawnAssets(lot);
     if (drawnAssets > 0n)
@@ -292,7 +294,7 @@ async function facilityStages(
       const price = await filedPriceText(context, dossier, address, lot);
       const command = `sponsor draw --lot ${lot}${price === undefined ? "" : ` --amount ${price}`}`;
       const isOwn = (await context.contracts.registry.lot(lot)).operator.toLowerCase() === sponsor.toLowerCase();
-      for (const { pay, en, ja } of isOwn ? [{ pay: undefined, en: "", ja: "" }] : PAYEES)
+      for (const { pay, en, ja } of isOwn ? [{ pay: undefined, en: "", ja: "" }] : payees)
         moves.push({
           by: "sponsor",
           title: { en: `Draw on lot ${lot}${en}`, ja: `ロット${lot}で引き出す${ja}` },

@@ -37,8 +37,9 @@ describe("A loan's lot on auction", function () {
     const had = await loan.cashOf(w.alice);
     expect((await w.run(w.alice, BID)).text).to.match(/attested to class 0 now.*a limit that you have not used/);
     expect(await loan.cashOf(w.alice)).to.equal(had);
-    const { text } = await w.done(w.alice, "operator buy --lot 1 --max-price 6499999.99");
-    expect(text).to.contain("The lot has no attestation").and.contain("knows no earlier run");
+    const again = "operator buy --lot 1 --max-price 6499999.99";
+    expect((await w.run(w.alice, again)).text).to.match(/The lot has no attestation.*--accept-unchecked-lot/);
+    await w.done(w.alice, `${again} --accept-unchecked-lot`);
   });
 
   it("is not bought with a lower attestation, but once it is attested as before", async () => {
@@ -49,7 +50,7 @@ describe("A loan's lot on auction", function () {
     expect((await w.run(w.alice, BID)).text).to.match(/class 3 when you first bid.*class 1 now/);
     await attest(3);
     await fall();
-    expect((await w.done(w.alice, BID)).text).not.to.contain("knows no earlier run");
+    await w.done(w.alice, BID);
   });
 
   const swap = () => w.registry.connect(w.operator).swapDevices(1, id("other devices"));

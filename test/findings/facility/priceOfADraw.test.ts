@@ -66,10 +66,13 @@ describe("The default draw of a purchase", function () {
     const had = await deal.cashOf(w.bob);
     const draw = (lotId: bigint) => `sponsor draw --lot ${lotId} --pay operator`;
     expect((await w.run(w.operator, draw(deal.lotIds[0]!))).text).to.contain("Operator_UnknownPrice");
-    for (const lotId of deal.lotIds) {
-      const { text } = await w.done(w.operator, `${draw(lotId)} --amount ${await deal.filed(lotId)}`);
-      expect(text).not.to.contain("SELLS");
-    }
+    const [first, last] = await Promise.all(
+      deal.lotIds.map(async (id) => `${draw(id)} --amount ${await deal.filed(id)}`),
+    );
+    // The facility holds the first price, so that draw cannot pass it on.
+    expect((await w.run(w.operator, first!)).text).to.contain("Operator_PriceHeld");
+    for (const line of [first!.replace("--pay operator", "--pay sponsor"), last!])
+      expect((await w.done(w.operator, line)).text).not.to.contain("SELLS");
     expect(await deal.millions()).to.deep.equal([750, 750]);
     expect((await deal.cashOf(w.bob)) - had).to.equal(750_000_000);
   });

@@ -45,7 +45,7 @@ describe("the limits of a bid for a lot", () => {
   });
 
   describe("for a limit that is used again", () => {
-    const KNOWN = { first: /knows no earlier run/, changed: /has become void/ };
+    const KNOWN = { changed: /has become void/ };
     /** Each run changes the chain's answers for itself and the later ones. */
     const checkRuns = casesOf(USUAL, async ({ context, answers }) => {
       const machine = { ...context, memory: openMemory() };
@@ -63,34 +63,39 @@ describe("the limits of a bid for a lot", () => {
     });
     const check = (title: string, runs: Answers[], expected: string) => checkRuns(title, { runs }, expected);
     const [revoked, swap] = [attested([1]), { "registry.changeCount": 1n }];
-    check("says only at first that nothing was compared", [{}, {}], "first, bids");
-    check("refuses after a revocation", [{}, revoked], "first, Seen_Changed");
+    check("goes on while nothing changes", [{}, {}], "bids, bids");
+    check(
+      "stops at every run for a lot that had no attestation at the first",
+      [attested([], 0), {}],
+      "stops: uncheckedLot, stops: uncheckedLot",
+    );
+    check("refuses after a revocation", [{}, revoked], "bids, Seen_Changed");
     check(
       "refuses after that of the highest level",
       [attested([1, 2, 3, 4]), attested([1, 2, 3])],
-      "first, Seen_Changed",
+      "bids, Seen_Changed",
     );
-    check("goes on after an expiry", [{}, attested([1, 2], 0)], "first, bids");
+    check("goes on after an expiry", [{}, attested([1, 2], 0)], "bids, bids");
     check(
       "only warns if the operator has changed the lot",
       [{}, { ...revoked, ...swap }, {}],
-      "first, changed, changed",
+      "bids, changed, changed",
     );
-    check("is not lifted by a later swap", [{}, revoked, swap, {}], "first, Seen_Changed, Seen_Changed, Seen_Changed");
-    check("is not hidden by an earlier swap", [{}, swap, revoked], "first, bids, Seen_Changed");
-    check("goes on once the lot is attested again", [{}, revoked, attested([1, 2])], "first, Seen_Changed, bids");
+    check("is not lifted by a later swap", [{}, revoked, swap, {}], "bids, Seen_Changed, Seen_Changed, Seen_Changed");
+    check("is not hidden by an earlier swap", [{}, swap, revoked], "bids, bids, Seen_Changed");
+    check("goes on once the lot is attested again", [{}, revoked, attested([1, 2])], "bids, Seen_Changed, bids");
     check(
       "is bound to the first class, and not to a higher one",
       [{}, attested([1, 2, 3]), attested([1, 2])],
-      "first, bids, bids",
+      "bids, bids, bids",
     );
-    check("begins anew with another limit", [{}, { ...revoked, limit: "99.99" }], "first, first");
-    check("begins anew for another lot", [{}, { ...revoked, lotId: 2n }], "first, first");
-    check("ends after 90 idle days", [{}, { ...revoked, nowAt: NOW + 90n * DAY }], "first, first");
+    check("begins anew with another limit", [{}, { ...revoked, limit: "99.99" }], "bids, bids");
+    check("begins anew for another lot", [{}, { ...revoked, lotId: 2n }], "bids, bids");
+    check("ends after 90 idle days", [{}, { ...revoked, nowAt: NOW + 90n * DAY }], "bids, bids");
     check(
       "is prolonged by a refused run",
       [{}, { ...revoked, nowAt: NOW + 90n * DAY - 1n }, { nowAt: NOW + 179n * DAY }],
-      "first, Seen_Changed, Seen_Changed",
+      "bids, Seen_Changed, Seen_Changed",
     );
     casesOf(USUAL, async ({ context }) => bindStandingBid(context, await readEvidence(context, 1n), "100"))(
       "says nothing in the portal, which has no memory",

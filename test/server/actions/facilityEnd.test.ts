@@ -87,7 +87,7 @@ describe("the end of a facility", () => {
     });
 
     it("says what the operator gives up, names the successor, and withdraws that", async () => {
-      const said = await allow(`--from ${place().address} --to ${next}`);
+      const said = await allow(`--from ${place().address} --to ${next} --accept-others-deal`);
       expect(said).to.include("you get nothing").and.not.include("keep the whole price");
       await allow(`--from ${place().address} --withdraw`);
       const events = await facility().queryFilter(facility().filters.SuccessorAllowed(world.cast.operator.address));

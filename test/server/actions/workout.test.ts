@@ -42,7 +42,8 @@ describe("a deal in trouble", () => {
   it("tells an operator that an offer to a purchase is a sale, and promises it no release", async () => {
     await w.create("purchase");
     await w.fund();
-    const said = await w.run(s.cast.operator, "operator pledge --lot 3");
+    expect(await w.run(s.cast.operator, "operator pledge --lot 3", 1)).to.include("add --accept-others-deal");
+    const said = await w.run(s.cast.operator, "operator pledge --lot 3 --accept-others-deal");
     expect(said).to.include("SELLING").and.include("at most 150,000.00").and.include(s.cast.sponsor.address);
     expect(said).to.match(new RegExp(`Offered to\\W+facility .+, ${await s.contracts.registry.lienOfferedTo(3)}`));
     expect(said).not.to.match(/Lien released|if it is not repaid/);
@@ -57,7 +58,11 @@ describe("a deal in trouble", () => {
     await w.perform("loan");
     const old = w.made.address;
     await w.create("purchase");
-    const said = await w.run(s.cast.operator, `operator allow-move --from ${old} --to ${w.made.address}`);
+    const move = `allow-move --from ${old} --to ${w.made.address}`;
+    for (const line of [`operator ${move}`, `exit ${move} --yes`])
+      expect(await w.run(s.cast.operator, line, 1)).to.include("add --accept-others-deal");
+    await w.run(s.cast.operator, `exit ${move} --yes --accept-others-deal`);
+    const said = await w.run(s.cast.operator, `operator ${move} --accept-others-deal`);
     expect(said).to.include("SELLING your hardware, for at most 150,000.00");
   });
 
@@ -138,7 +143,11 @@ describe("a deal in trouble", () => {
     const back = await s.mark();
     await w.open(w.made.address, RENT);
     expect((await w.keeper()(endedAt)).verbs).not.to.include("startAuction");
-    expect(await offered(windUp)).to.include("although a sale ends its lease");
+    expect(await w.run(s.alice, `exit wind-up --facility ${w.made.address} --yes`, 1)).to.match(
+      /which a sale ends.* add --accept-broken-lease/,
+    );
+    const accepted = await w.run(s.alice, `exit wind-up --facility ${w.made.address} --yes --accept-broken-lease`, 1);
+    expect(accepted).to.include("start the auction of lot 3").and.not.include("--accept-broken-lease");
     await back();
     await w.open(w.made.address, RENT / 10n);
     expect((await w.keeper()(endedAt)).verbs).to.include("startAuction");
@@ -149,17 +158,20 @@ describe("a deal in trouble", () => {
 
   it("pays a purchase off at the previewed price, after the date that is due and an appraisal", async () => {
     const { sponsor, operator } = s.cast;
+    const payOff = `workout pay-off --operator ${operator.address.toLowerCase()}`;
     await w.perform("purchase");
     expect(await w.run(sponsor, "workout pay-off", 1)).to.include("can be repaid early from");
     const back = await s.mark();
     await s.reach(hour(99));
-    expect(await w.run(sponsor, "workout pay-off", 1)).to.include("no fresh value");
+    expect(await w.run(sponsor, payOff, 1)).to.include("no fresh value");
     await back();
     await s.reach(hour(97));
     expect(await w.run(operator, "workout pay-off", 1)).to.include("not the facility's sponsor");
-    expect(await w.run(sponsor, "workout pay-off --max-price 1000", 1)).to.include("above your limit");
+    expect(await w.run(sponsor, `${payOff} --max-price 1000`, 1)).to.include("above your limit");
     const before = await s.coinOf(sponsor).balanceOf(sponsor);
-    const said = await w.run(sponsor, "workout pay-off");
+    for (const line of ["workout pay-off", `workout pay-off --operator ${s.alice.address}`])
+      expect(await w.run(sponsor, line, 1)).to.include(`The lots go to ${operator.address}`);
+    const said = await w.run(sponsor, payOff);
     expect(said)
       .to.match(/Price .* 200,000\.00/)
       .and.include(`Lots that go to ${operator.address}`);

@@ -205,7 +205,7 @@ describe("yen beside dollars", () => {
     for (const named of [source, deployment.addresses.computeIndex, operator.address]) {
       const draft = { terms: { ...terms, index: { ...terms.index, source: named } } } as LeaseDraft;
       const { warnings } = await reviewOf({ ...context, asset: { symbol: "USD", decimalCount: 6 } }, draft);
-      expect(warnings[0]!.en.includes("not this deployment's price index"), named).to.equal(named !== source);
+      expect(warnings[0]!.loss, named).to.equal(named === source ? undefined : "otherIndex");
     }
     await done(lessees[0]!, `operator lease sign --draft ${draftId} --api $API`);
     expect(await done(operator, `operator lease open --draft ${draftId} --api $API`)).to.include("70,000.00 MOCK");

@@ -25,7 +25,11 @@ describe("a live facility with a table of call prices", () => {
     const { code, out, said } = await runHere(w.world.folder, variables, line.split(" "));
     return { code, out, text: said + out };
   };
-  const payOff = (flags: string) => run(w.world.cast.sponsor, `workout pay-off --facility ${w.address} ${flags}`);
+  const payOff = (flags: string) =>
+    run(
+      w.world.cast.sponsor,
+      `workout pay-off --facility ${w.address} --operator ${w.world.cast.operator.address} ${flags}`,
+    );
 
   before(async () => {
     w = await startCallable();

@@ -74,6 +74,7 @@ describe("rackbond compute", function () {
     expect(await run(`bid --series ${id} --gpus 2 --price 2`, s.alice)).to.contain("lose 48.00");
     await s.reach(hour(-47));
     await send(s.marketOf(s.alice).clear(id));
+    expect(await run(`resell --right ${id} --price 0.1`, s.alice)).to.include("add --accept-price");
     expect(await run(`resell --right ${id} --price 3`, s.alice)).to.match(/48\.00 \w+ is above the first price/);
     expect(await run("buy --listing 1 --gpus 2 --price 3", s.bob)).to.contain("lose 96.00");
     await json(`use --right ${id} --key key.pub`, s.bob);
