@@ -28,7 +28,12 @@ describe("What the parties of an application are told of its lot", () => {
     const file = JSON.stringify(dealTemplate("2026-02-01"));
     const written = dealIn(file);
     const deal = { ...written, lots: [{ ...written.lots[0]!, evidenceClass: 4 }], leases: [] };
-    const parties = { operator: stage.operator.address, payees: [], facility: null };
+    const parties = {
+      operator: stage.operator.address,
+      payees: [],
+      facility: null,
+      asset: stage.world.deployment.addresses.asset,
+    };
     return { file, deal, ...parties, dealRules: 3, lotIds: [String(lotId)] } as unknown as Dossier;
   };
   const stepsOf = (lot: StatedLot) => preparationsOf(context, dossierOf(lot), false);

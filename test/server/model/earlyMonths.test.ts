@@ -77,7 +77,7 @@ describe("a payment date before the first rent", () => {
       const { content } = reviewedDeal("deal", file, rules);
       expect(content.classes).to.deep.equal(dealIn(JSON.stringify(file), rules).classes);
       expect(isReadOtherwise(JSON.stringify(file), rules)).to.equal(dealRules < DEAL_RULES);
-      expect(isReadOtherwise(JSON.stringify(loanWith()), rules)).to.equal(false);
+      expect(isReadOtherwise(JSON.stringify({ ...loanWith(), letting: { extraMonths: 48 } }), rules)).to.equal(false);
       return creditReport(content, { file, rules, paths: 1 });
     });
     expect(earlier!.sensitivity.cover!.ratio).to.be.below(0.85 * today!.sensitivity.cover!.ratio);

@@ -34,7 +34,8 @@ function itNotes(cases: [Changes, RegExp][]): void {
 
 describe("The summary of a deal file", () => {
   /** These move no money. `leases` has the fields of a lot's lease, `paths` is in the credit report, and an accepted risk comes before the summary. */
-  const UNSHOWN = /^\/(\$schema|about|leases|paths|accepted\w+)\b|\/(levelPayment|lease\/lot|0\/residual)$/;
+  const UNSHOWN =
+    /^\/(\$schema|about|leases|paths|accepted\w+|callPricesAgreed)\b|\/(levelPayment|lease\/lot|0\/residual)$/;
   const hashes = ["a", "b"].map((digit) => `0x${digit.repeat(64)}`);
   /** Each field gets the first two of these that it takes. */
   const VALUES = [
@@ -70,6 +71,7 @@ describe("The summary of a deal file", () => {
     },
     { lots: [...fileWith().lots, ...fileWith().lots] },
     { ownership: "purchase", callableMonth: 1 },
+    { lease: { exit: { firmMonths: 1 }, renewal: { months: 3, rentBps: "90%" } } },
     { asOf: "2027-06-01", lease: { prepayment: { amount: 1 }, reletting: { gpuHourRate: 2, months: 3 } } },
     { classes: [1, 2].map(() => ({ principal: "300k", coupon: "8%" })) },
   ];
