@@ -36,6 +36,10 @@ export const TASKS = [
       name: "guarded",
       description: "On a local chain, start as every public one does: without unsafe facilities, GPU-hours and power",
     })
+    .addFlag({
+      name: "acceptUnusedAddress",
+      description: "Go on although the treasury has never been used on this chain",
+    })
     .addFlag({ name: "dryRun", description: "Show the cost, but send nothing" })
     .addFlag(JSON_FLAG)
     .addFlag(NO_COMPILE)

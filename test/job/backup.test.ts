@@ -138,7 +138,7 @@ describe("rackbond backup", function () {
       writeFileSync(at("old.json"), await encryptKeystore(wallet, "secret", { scrypt: { N: 2 } }), { mode: 0o600 });
       writeFileSync(at("old.password"), "secret", { mode: 0o600 });
       const key = "keystore:old.json?password-file=old.password";
-      expect(await isMarkLost("old-key", "2020-01-01", "--report-key", key)).to.equal(true);
+      expect(await isMarkLost("old-key", "2020-01-01", "--report-key", key, "--accept-no-mark")).to.equal(true);
     });
 
     it("lets no key start that may be older than the backup", async () =>

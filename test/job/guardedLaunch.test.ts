@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { Transaction, Wallet, id } from "ethers";
 
+import { listLaunchStops } from "../../server/actions/sponsor/launchStops.ts";
 import { readDeployment } from "../../server/cli/commandContext.ts";
 import type { StepState } from "../../server/cli/deploy/state.ts";
 import { OFFICES, ROLES } from "../../server/deploy/governance.ts";
@@ -11,6 +12,7 @@ import { contractsAt, send } from "../../server/protocol/contracts.ts";
 import { INVESTOR_CATEGORIES } from "../../server/protocol/deal.ts";
 import { PERMITS, selectorOf } from "../../server/protocol/permits.ts";
 import { batchText } from "../../server/protocol/safe.ts";
+import { giveShortcuts } from "../../server/protocol/searches.ts";
 import { DAY_SEC } from "../../server/protocol/seconds.ts";
 import { TestStable__factory } from "../../types/factories/mocks/TestStable__factory.ts";
 import { blocks } from "../docs/markdown.ts";
@@ -85,6 +87,14 @@ describe("the launch of the guide to a first deal, on a public chain", function 
     await send(bonds.post(await bonds.oracleBondId(signer), assets));
   }
   const creation = () => `${facilityArgs(stage.folder, "2026-03-01").join(" ")} --state facility.json --dry-run`;
+  /** The stops of the creation that was sent early, in another token. */
+  function listStops(token: string) {
+    const { steps } = JSON.parse(readFileSync(join(stage.folder, "early.json"), "utf8")) as StepState;
+    const { data } = Transaction.from(steps.find(({ name }) => name === "facility")!.raw);
+    const [{ provider }, deployment] = [stage, readDeployment(join(stage.folder, "deployment.json"))];
+    const chain = { provider, deployment, contracts: contractsAt(deployment.addresses, provider) };
+    return listLaunchStops(chain, data.replace(asset.slice(2).toLowerCase(), token.slice(2).toLowerCase()));
+  }
   const system = () =>
     `deploy --chain-id ${CHAIN_ID} --asset ${asset} --oracles ${SIGNERS.join()} --auditor ${AUDITOR}`;
 
@@ -109,6 +119,14 @@ describe("the launch of the guide to a first deal, on a public chain", function 
         .and.not.contain("--treasury");
       expect(await run(DEPLOYER, `${system()} --min-category Retail --dry-run`)).to.contain("isGuarded: true");
     });
+  });
+
+  it("takes no treasury for real money that was never used on this chain, unless that is accepted", async () => {
+    const line = `${system()} --min-category Retail --treasury ${STAFF.address} --dry-run`;
+    expect(await refusal(DEPLOYER, line)).to.contain("add --accept-unused-address.");
+    await run(DEPLOYER, `${line} --accept-unused-address`);
+    await withTestMoney(() => run(DEPLOYER, line));
+    for (const { address } of [ADMIN, STAFF]) await stage.provider.send("anvil_setNonce", [address, "0x1"]);
   });
 
   it("is guarded without a flag, shuts out retail investors, and lets only the markets hold shares", async () => {
@@ -200,6 +218,9 @@ describe("the launch of the guide to a first deal, on a public chain", function 
     expect(await refusal(DEPLOYER, "deploy handover --seats seats.json")).to.contain(
       "give ADMIN an account of its own",
     );
+    write("seats.json", { ...SEATS, ADMIN: NEWCOMER.address });
+    expect(await refusal(DEPLOYER, "deploy handover --seats seats.json")).to.contain("add --accept-unused-address.");
+    await run(DEPLOYER, "deploy handover --seats seats.json --dry-run --accept-unused-address");
     write("seats.json", SEATS);
     expect(await follow(launch.slice(2))).to.contain("marketCreation: restricted");
     const { authority, gate } = as(DEPLOYER);
@@ -209,12 +230,26 @@ describe("the launch of the guide to a first deal, on a public chain", function 
     expect([...(await authority.hasRole(ROLES.ENFORCER.roleId, STAFF))]).to.deep.equal([true, 7n * 86_400n]);
     for (const line of [`grant AGENT ${ADMIN.address}`, `grant ADMIN ${STAFF.address}`])
       expect(await refusal(ADMIN, `govern ${line}`)).to.contain("nobody else could cancel");
+    for (const line of [
+      `replace ADMIN ${ADMIN.address} ${NEWCOMER.address}`,
+      `propose authority.grantRole ADMIN ${NEWCOMER.address} 0`,
+    ]) {
+      expect(await refusal(ADMIN, `govern ${line}`)).to.contain("add --accept-unused-address.");
+      await run(ADMIN, `govern ${line} --dry-run --accept-unused-address`);
+    }
   });
 
   it("then waits only for the bonds", async () => {
     expect(await refusal(STAFF, creation())).to.contain("add --accept-unbonded-oracles.");
     for (const signer of SIGNERS) await postBond(signer);
     await run(STAFF, creation());
+  });
+
+  it("takes no bonds in test money for a facility in a real token", async () => {
+    await withTestMoney(async () => {
+      const stops = await listStops(addresses().bonds);
+      expect(stops.map(({ loss }) => loss)).to.deep.equal(["unbondedOracles"]);
+    });
   });
 
   it("stops a facility and the verification if an account gets more power than the hand-over gave", async () => {
@@ -233,5 +268,13 @@ describe("the launch of the guide to a first deal, on a public chain", function 
         .to.contain("holds RISK without the full delay")
         .and.contain("holds SLASHER")
         .and.contain("also holds GUARDIAN");
+
+    // A portal names only one harmless grant.
+    await stage.provider.send("anvil_mine", [400]);
+    const [log] = await authority.queryFilter(authority.filters.RoleGranted(ROLES.GUARDIAN.roleId, STAFF));
+    const portal = () => Promise.resolve([{ blockNumber: log!.blockNumber }]);
+    const readAt = ({ address }: { address: string }) => Promise.resolve(address === log!.address ? [log!] : undefined);
+    giveShortcuts(stage.provider, { hints: { portal, readAt } });
+    expect((await listStops(asset)).map(({ loss }) => loss)).to.include("noHandover");
   });
 });

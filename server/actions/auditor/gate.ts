@@ -114,9 +114,21 @@ async function findGaps(chain: Chain, { lotId, boards = [], rows, hasInvoices }:
   return gaps;
 }
 
-/** A lot's cost never changes, so a repair needs no invoices. No view shows the level 1 that a swap has voided. */
+/**
+ * Whether a swap voided the last inventory. A lot's cost never changes, so a repair needs no invoices. No view tells that
+ * from a revocation, which voids the inventory without a swap, or ends its grace afterwards.
+ */
 async function hadInventory(chain: Chain, lotId: bigint): Promise<boolean> {
   const { registry } = chain.contracts;
-  const attested = await searchedEvents(chain, registry, registry.filters.Attested(lotId)).catch(unlessNoEvents);
-  return attested?.some(({ args }) => Number(args.level) === INVENTORY_LEVEL) ?? false;
+  const [voidings = [], swaps = [], graces = []] =
+    (await Promise.all([
+      searchedEvents(chain, registry, registry.filters.AttestationVoided(lotId)),
+      searchedEvents(chain, registry, registry.filters.DevicesSwapped(lotId)),
+      searchedEvents(chain, registry, registry.filters.GraceSet(lotId)),
+    ]).catch(unlessNoEvents)) ?? [];
+  const isInventory = ({ args }: { args: { level: bigint } }) => Number(args.level) === INVENTORY_LEVEL;
+  const [voided, grace] = [voidings.findLast(isInventory), graces.findLast(isInventory)];
+  if (voided === undefined || !swaps.some(({ transactionHash }) => transactionHash === voided.transactionHash))
+    return false;
+  return grace?.args.untilAt !== 0n || grace.blockNumber < voided.blockNumber;
 }

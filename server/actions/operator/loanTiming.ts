@@ -11,8 +11,8 @@ import { hasRealMoney } from "../../protocol/testMoney.ts";
 import { LOAN_WORDS } from "../../wording/loanWords.ts";
 import { keptRentText } from "../../wording/raiseDeadlines.ts";
 import { chainTimeAt, type ActionContext } from "../action.ts";
-import type { Text } from "../figures.ts";
 import { stopping, type Warning } from "../risks.ts";
+import { inferStartAt } from "../sponsor/keptRent.ts";
 import { bothLanguages } from "./amounts.ts";
 import { recordOf } from "./price.ts";
 
@@ -47,12 +47,15 @@ export async function lateWarnings(
   address: string,
   asset: string,
   lotId: bigint,
-): Promise<Text[]> {
+): Promise<Warning[]> {
   const { ownership } = await ownershipOf(context.contracts.facility(address));
   if (ownership === null) return [];
   const lease = await lettingOf(context.contracts, lotId, asset);
-  if (lease === undefined || !isTooLate(lease, await raiseEndAtOf(context, address))) return [];
-  return [ownership === "loan" ? bothLanguages((to) => LOAN_WORDS[to].tooLate(lotId)) : keptRentText(lotId)];
+  if (lease === undefined) return [];
+  const { settings } = await recordOf(context, address);
+  if (ownership !== "loan")
+    return isTooLate(lease, inferStartAt(settings)) ? [stopping("keptRent", keptRentText(lotId))] : [];
+  return isTooLate(lease, Number(settings.raiseUntilAt)) ? [bothLanguages((to) => LOAN_WORDS[to].tooLate(lotId))] : [];
 }
 
 /** The day by which a loan's lien on a lot ends, if all rent is paid when due. */
@@ -68,9 +71,5 @@ export async function lienEndAtOf({ contracts }: ActionContext, address: string,
 /** Undefined for a facility that is no loan. */
 async function closingAtOf(context: ActionContext, address: string): Promise<number | undefined> {
   const { ownership } = await ownershipOf(context.contracts.facility(address));
-  return ownership === "loan" ? await raiseEndAtOf(context, address) : undefined;
-}
-
-async function raiseEndAtOf(context: ActionContext, address: string): Promise<number> {
-  return Number((await recordOf(context, address)).settings.raiseUntilAt);
+  return ownership === "loan" ? Number((await recordOf(context, address)).settings.raiseUntilAt) : undefined;
 }

@@ -148,7 +148,7 @@ export async function planApproval(context: ActionContext, dossier: Dossier): Pr
     steps,
     effects: clauses.map(({ label, text }) => ({ label, after: text })),
     warnings: [
-      ...(office === "issuer" ? await listLaunchStops(context, calls[0]!.data) : []),
+      ...(office === "issuer" ? await listLaunchStops(context, calls[0]!.data, dossier.deal) : []),
       ...callWarnings(dossier.deal),
       ...(await differencesOf(context, dossier)),
       ...earlyEndNotes(dossier.deal),

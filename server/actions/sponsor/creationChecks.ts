@@ -28,6 +28,7 @@ import { chainTimeAt, type ActionContext } from "../action.ts";
 import { unratedLeaseIds } from "../lending/lendingRisks.ts";
 import { unitOf } from "../stablecoin/wallet.ts";
 import { listDefaultStops } from "./defaultedParties.ts";
+import { listKeptRentStops } from "./keptRent.ts";
 import { judgeLetting } from "./lotChecks.ts";
 import { judgeLots, type Filing } from "./lotDifferences.ts";
 
@@ -83,15 +84,19 @@ export async function judgeCreation(
   ];
 }
 
-/** Stops a creation whose sponsor, borrower or lessee is in default elsewhere. */
-export async function listCreationStops(chain: Chain, data: string) {
+/** Stops a creation whose sponsor, borrower or lessee is in default elsewhere, or whose seller could keep rent. */
+export async function listCreationStops(chain: Chain, data: string, deal?: Deal) {
   const { settings, listings, borrower } = decodeCreation(data);
   const { leases } = chain.contracts;
   const lessees = await readInPages(listings, async ({ lotId }) => {
     const leaseId = await leases.leaseOf(lotId);
     return leaseId === 0n ? [] : [(await leases.lease(leaseId)).terms.lessee];
   });
-  return await listDefaultStops(chain, [settings.sponsor, ...(borrower ? [borrower] : []), ...lessees.flat()]);
+  return [
+    ...(await listDefaultStops(chain, [settings.sponsor, ...(borrower ? [borrower] : []), ...lessees.flat()])),
+    // A loan's equity, which would lose the rent, is the borrower's own.
+    ...(borrower ? [] : await listKeptRentStops(chain, settings, listings, deal)),
+  ];
 }
 
 /** Says that refusals rest on the chain, because the check of the deal file may have passed. */

@@ -1,7 +1,9 @@
 import type { SettingsStructOutput } from "../../../types/facility/Facilities.ts";
+import type { Deal } from "../../model/dealFile.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import { isLocalChain } from "../../protocol/localChain.ts";
 import { shortOracleBondsOf } from "../../protocol/oracleBonds.ts";
+import { ADMIN_ROLE_ID } from "../../protocol/restricted.ts";
 import { holdersOf, judgeHolders } from "../../protocol/roleHolders.ts";
 import { hintedEvents } from "../../protocol/searches.ts";
 import { isTestMoney } from "../../protocol/testMoney.ts";
@@ -13,11 +15,16 @@ import { listCreationStops } from "./creationChecks.ts";
 
 type Chain = Pick<ActionContext, "contracts" | "deployment" | "provider">;
 
-export const LAUNCH_LOSSES = ["noHandover", "unbondedOracles", "inDefault"] as const;
+export const LAUNCH_LOSSES = ["noHandover", "unbondedOracles", "inDefault", "keptRent"] as const;
+
+const TEST_BONDS = {
+  en: "The facility's token is real, but the oracles' bonds are in test money, so a false report would cost them nothing. Use a deployment with real money.",
+  ja: "案件のトークンは実際の資金ですが、オラクルの保証金はテスト用トークンのため、虚偽の報告をしても何も失いません。実際の資金を使うデプロイを利用してください。",
+};
 
 /** What stops a call that creates a facility. */
-export async function listLaunchStops(chain: Chain, creation: string) {
-  return [...(await listPlatformStops(chain, creation)), ...(await listCreationStops(chain, creation))];
+export async function listLaunchStops(chain: Chain, creation: string, deal?: Deal) {
+  return [...(await listPlatformStops(chain, creation)), ...(await listCreationStops(chain, creation, deal))];
 }
 
 /** The facility's own token counts too, because a pilot can list a real one. */
@@ -25,8 +32,12 @@ async function listPlatformStops(chain: Chain, creation: string) {
   const { contracts, deployment, provider } = chain;
   if (isLocalChain(deployment.chainId)) return [];
   const { asset } = INTERFACES.facilities.parseTransaction({ data: creation })!.args[0] as SettingsStructOutput;
-  if ((await isTestMoney(provider, asset)) && (await isTestMoney(provider, deployment.addresses.asset))) return [];
-  const faults = judgeHolders(await holdersOf(chain, hintedEvents), deployment.addresses);
+  const hasTestBonds = await isTestMoney(provider, deployment.addresses.asset);
+  if (hasTestBonds && (await isTestMoney(provider, asset))) return [];
+  const hinted = await holdersOf(chain, hintedEvents);
+  // Hints that show no administrator have left out grants.
+  const holders = hinted.some(({ roleId }) => roleId === ADMIN_ROLE_ID) ? hinted : await holdersOf(chain);
+  const faults = judgeHolders(holders, deployment.addresses);
   const signers = (await shortOracleBondsOf(contracts)).map(({ signer }) => signer).join(", ");
   const unbonded = {
     en: `A false report would cost these oracles less than the required bond: ${signers}. Have each run "rackbond oracle bond".`,
@@ -34,6 +45,6 @@ async function listPlatformStops(chain: Chain, creation: string) {
   };
   return [
     ...faults.map((fault) => stopping("noHandover", fault)),
-    ...(signers === "" ? [] : [stopping("unbondedOracles", unbonded)]),
+    ...(hasTestBonds || signers !== "" ? [stopping("unbondedOracles", hasTestBonds ? TEST_BONDS : unbonded)] : []),
   ];
 }

@@ -73,7 +73,7 @@ export async function checkOnChain(written: Deal, flags: Flags): Promise<ChainCh
       code,
       en: String(facts["en"]),
     }));
-    for (const { loss, en } of await listCreationStops(chain, data))
+    for (const { loss, en } of await listCreationStops(chain, data, deal))
       if (!isAccepted(flags, loss))
         refusals.push({ code: "Loss_NotAccepted", en: `${en} If you mean this, add ${nameFlag(loss)}.` });
     return { lotIds, line: `These lots and their leases were compared with the file: ${lotIds.join(", ")}.`, refusals };

@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 
+import { listUnusedStops } from "../../actions/unusedAddress.ts";
 import { ALL_OFFICES, ALL_ROLES, OFFICES, ROLES, delayText, type AnyOffice } from "../../deploy/governance.ts";
 import { filledSeats, handOverCall, listSeatedRoles, selectOffices, type Seats } from "../../deploy/handover.ts";
 import { Failure } from "../../base/failure.ts";
@@ -7,7 +8,9 @@ import { unreadableText } from "../../base/unreadable.ts";
 import { readJsonFile } from "../../base/jsonFile.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { isLocalChain } from "../../protocol/localChain.ts";
+import { demandAccepted } from "../../protocol/losses.ts";
 import { isOlderSystem } from "../../protocol/released.ts";
+import { hasRealMoney } from "../../protocol/testMoney.ts";
 import { typedAccount } from "../../wording/typedAddress.ts";
 import { withContext } from "../commandContext.ts";
 import { governanceOf } from "../govern/authority.ts";
@@ -69,6 +72,8 @@ export async function handOverOffices(flags: HandOverFlags, command: Command): P
         "Deploy_HandedOver",
         "the roles have been handed over before; change their holders with `rackbond govern replace`",
       );
+    if (await hasRealMoney({ provider, deployment }))
+      demandAccepted(flags, await listUnusedStops(provider, seats.ADMIN));
     const governance = await governanceOf(deployment, provider);
     const { calls, ...others } = await settleOthers(governance, flags.seats, wishes, signer.address);
     const call = { to: deployment.addresses.authority, data: handOverCall(deployment, signer.address, seats, calls) };

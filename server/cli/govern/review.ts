@@ -1,7 +1,6 @@
 import { AbiCoder, keccak256, toBeHex } from "ethers";
 
 import { demandSoundCreation, isCreation } from "../../actions/sponsor/creationChecks.ts";
-import { unfrozenWarnings } from "../../actions/staff/lostWallet.ts";
 import { inTurn } from "../../chain/events.ts";
 import { ROLES, delayText } from "../../deploy/governance.ts";
 import { Failure } from "../../base/failure.ts";
@@ -17,7 +16,6 @@ import { attestationWarnings } from "./attestations.ts";
 import { accessOf, holdersOf, proposalId, type Governance, type OfficeCall } from "./authority.ts";
 import { inWordsOf } from "./inWords.ts";
 import { demandSafeLending, lendingCallWarnings } from "./lending.ts";
-import { markdownWarnings } from "./markdown.ts";
 import { contractBy, officeFunctionOf, roleName } from "./names.ts";
 import { isRefusedOpening } from "./newBusiness.ts";
 import { timeText } from "./outline.ts";
@@ -206,11 +204,9 @@ export async function review(
   const acts = actsOf(governance, { to, data });
   const boardsOf = deviceLists(options);
   const vouched = await attestationWarnings({ ...governance, boardsOf }, acts, options.as !== undefined);
-  const warnings = [...vouched.map(({ en }) => en), ...(await markdownWarnings(governance, acts))];
+  const warnings = vouched.map(({ en }) => en);
   for (const act of acts.filter(({ verb }) => verb !== "cancel"))
     warnings.push(...lendingCallWarnings(governance, act));
-  for (const act of acts.filter(({ verb }) => verb === "propose"))
-    warnings.push(...(await unfrozenWarnings(governance, act)).map(({ en }) => en));
   for (const warning of warnings) {
     process.stderr.write(`Warning: ${warning}\n`);
     options.onWarning?.(warning);

@@ -7,13 +7,15 @@ import { Failure } from "../../base/failure.ts";
 import { keyUriFrom } from "../../keys/uri.ts";
 import { CARD_FILE, readFolderSettings, variablesOf } from "../../oracle/folder.ts";
 import { KEEPER_ADDRESS_FILE, prepareFolder, type PreparedFolder } from "../../oracle/prepareFolder.ts";
+import { demandAccepted, type Accepting } from "../../protocol/losses.ts";
 import { counted } from "../../protocol/plural.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { explained } from "../../wording/refusals/explain.ts";
+import { withAccepting } from "../accepting.ts";
 import { printResult, wholeNumber } from "../commandContext.ts";
 import { MARK_FILE } from "../service.ts";
 
-interface Flags {
+interface Flags extends Accepting {
   readonly name?: string;
   readonly chainId?: number;
   readonly rpc?: string;
@@ -35,8 +37,7 @@ interface Flags {
 
 /** Adds `rackbond oracle init`. Its keys have no default from the environment, which may hold a person's own. */
 export function addInit(command: Command): void {
-  command
-    .command("init <folder>")
+  withAccepting(command.command("init <folder>"), "noMark")
     .description("make an oracle's keys, settings and signed card; a repeat keeps them and changes only what is given")
     .option("--name <text>", "the firm's name, which everybody will see")
     .option("--chain-id <id>", "id of the chain", chainIdIn)
@@ -72,6 +73,14 @@ async function init(folder: string, flags: Flags): Promise<void> {
       "Config_MarkLeft",
       `the report key's mark is in ${formerData!}; stop the oracle, and move that folder to ${flags.data} first`,
     );
+  const data = flags.data ?? join(folder, "data");
+  if (flags.reportKey !== undefined && stored === undefined && !hasMark(data))
+    demandAccepted(flags, [
+      {
+        loss: "noMark",
+        en: `${data} has no ${MARK_FILE}. If this report key has signed before, it could sign an hour twice and lose its bond, so name its data folder with --data.`,
+      },
+    ]);
   const keyOf = (uri: string | undefined) => uri && keyUriFrom(".", uri);
   const passwordFile = process.env["RACKBOND_PASSWORD_FILE"];
   const hasOwnKey = flags.reportKey !== undefined || flags.gasKey !== undefined;
@@ -95,10 +104,6 @@ async function init(folder: string, flags: Flags): Promise<void> {
   }).catch((error: unknown) => {
     throw error instanceof Refusal ? new Failure("Config_Invalid", explained(error), { cause: error }) : error;
   });
-  if (flags.reportKey !== undefined && prepared.settings.oracle["RACKBOND_DATA"] === "data" && stored === undefined)
-    process.stderr.write(
-      "Warning: if this report key has signed before, name its data folder with --data before you start it with --folder. Without its report.mark it could sign an hour twice.\n",
-    );
   const { card, isSigned, keeperAddress } = prepared;
   const { reportAddress, gasAddress } = card;
   if (flags.json !== true) process.stdout.write(`${linesOf(folder, prepared).join("\n")}\n`);

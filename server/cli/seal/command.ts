@@ -95,6 +95,13 @@ async function share(given: ShareFlags): Promise<void> {
     throw new Failure("Config_Invalid", `a file may have ${MAX_KEY_COUNT} keys; name fewer months or hosts`);
   const shared = derivedFrom(given.keys, () => narrowKeys(keys, { lotId, nodeIds, months }));
   if (needsLeases(given)) demandAccepted(given, await doubtTenants(lotId, given.months, given.api));
+  if (months === undefined && nodeIds.length > 1)
+    demandAccepted(given, [
+      {
+        loss: "otherTenants",
+        en: `These keys would open ${nodeIds.length} hosts in every month, whoever rents them. Give each agent the key of its own host, and anybody else a list of months.`,
+      },
+    ]);
   const when = months === undefined ? "every month, future ones too" : someOf(months);
   save(given.out, shared, `opens lot ${lotId}; nodes: ${someOf(nodeIds.map(String))}; ${when}`);
 }

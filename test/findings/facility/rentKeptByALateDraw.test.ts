@@ -3,8 +3,8 @@ import { expect } from "chai";
 import type { ActionContext } from "../../../server/actions/action.ts";
 import { keepFacility } from "../../../server/actions/due/duties.ts";
 import { lateWarnings } from "../../../server/actions/operator/loanTiming.ts";
-import { keptRentWarnings } from "../../../server/cli/deploy/facilityRaise.ts";
-import type { Governance } from "../../../server/cli/govern/authority.ts";
+import { recordOf } from "../../../server/actions/operator/price.ts";
+import { listKeptRentStops } from "../../../server/actions/sponsor/keptRent.ts";
 import { raiseEndOf } from "../../../server/model/deal/raiseEnd.ts";
 import { dealTemplate } from "../../../server/model/deal/template.ts";
 import { parseDeal } from "../../../server/model/dealFile.ts";
@@ -93,19 +93,19 @@ describe("Finding: a sponsor keeps listed rent by a late draw", function () {
     expect(await keep(raiseEndOf(DEAL) + HOUR)).to.equal("Refunding");
   });
 
-  it("stays a risk of one rent if the raise ends on the first day; the commands warn of it", async () => {
+  it("stays a risk of one rent if the raise ends on the first day; the commands stop it", async () => {
     const keep = await raise(fundedAt);
     const address = w.facility.target as string;
-    const governance = (await chain()) as unknown as Governance;
-    const warnings = (options: Record<string, string>, created?: string) =>
-      keptRentWarnings(governance, DEAL, { options: { listings: "1:1", ...options }, created });
-    expect(await warnings({ raiseUntil: String(raiseEndOf(DEAL)) })).to.deep.equal([]);
-    for (const found of [await warnings({ raiseUntil: String(fundedAt) }), await warnings({}, address)])
-      expect(found.join()).to.match(/until 2027-03-04 12:00 UTC, but rent of lease 1 can be invoiced from 2027-03-02/);
+    const context = (await chain()) as unknown as ActionContext;
+    const { settings } = await recordOf(context, address);
+    const [stop] = await listKeptRentStops(context, { ...settings, asset: w.addresses.asset }, [
+      { lotId: 1n, leaseId: 1n },
+    ]);
+    expect(stop?.en).to.match(/until 2027-03-04 12:00 UTC, but rent of lease 1 .* from 2027-03-02/);
     await keep(fundedAt + HOUR);
     await payFebruary(keep);
-    const [warning] = await lateWarnings(governance as unknown as ActionContext, address, w.addresses.asset, 1n);
-    expect(warning?.en).to.contain("The equity loses that rent");
+    const [warning] = await lateWarnings(context, address, w.addresses.asset, 1n);
+    expect(warning?.loss).to.equal("keptRent");
     expect(await draw()).to.equal(true);
   });
 

@@ -93,6 +93,19 @@ describe("On a public chain", function () {
       expectPassed(await stage.inPublic("real", () => spares.inventory(repaired, "--dry-run")));
     });
 
+    it("needs invoices again after a revocation, before or after a repair", async () => {
+      for (const steps of ["revoke", "revoke swap", "swap revoke"]) {
+        let names = makeTwoNames(stage);
+        let lot = await stage.register({}, names.uuids);
+        await stage.bypass(lot, 1);
+        for (const step of steps.split(" ")) {
+          if (step === "swap") lot = await stage.swap(lot, (names = makeTwoNames(stage)).uuids);
+          else expectPassed(await stage.run("govern", "call", "registry.revokeAttestation", String(lot.lotId), "1"));
+        }
+        expectRefused(await stage.inPublic("real", () => names.inventory(lot)), "add --accept-no-invoices.");
+      }
+    });
+
     it("is refused for a lot that is registered by attestation ids", async () => {
       const lot = await stage.register({}, stage.listOf(["4".repeat(48), "5".repeat(47)]));
       expectRefused(await stage.inPublic("real", () => stage.inventory(lot)), "by their attestation ids");

@@ -51,6 +51,19 @@ describe("rackbond facility and the end of the raise", function () {
       `facility --deal deal.json --sponsor ${world.cast.sponsor.address} --lots 1 --state ${state} --rpc ${world.chain.url} --json`,
     );
 
+  it("stops a purchase that begins within a month of its lease, but not one that begins with a month", async () => {
+    const tryDeal = (startOn: string, termMonths: number, flag = "") => {
+      writeFileSync(join(world.folder, "running.json"), JSON.stringify({ ...dealTemplate(startOn), termMonths }));
+      return run(`facility --deal running.json --sponsor ${world.cast.sponsor.address} --lots 1 --dry-run${flag}`);
+    };
+    expect((await tryDeal("2026-02-20", 36)).said).to.match(/invoiced from 2026-03-02.* add --accept-kept-rent/);
+    for (const { code, said } of [
+      await tryDeal("2026-02-20", 36, " --accept-kept-rent"),
+      await tryDeal("2026-03-01", 35),
+    ])
+      expect(code, said).to.equal(0);
+  });
+
   it("ends the raise before a short first month, and says so", async () => {
     const { code, out, said } = await create("first.json");
     expect(code, said).to.equal(0);

@@ -212,9 +212,10 @@ for (const isOlder of [false, true])
 
       it("records the newest hour that is Final, and names the time for the rest", async () => {
         await pass(DAY_SEC - HOUR_SEC / 2);
-        expect((await govern("call telemetry.resolve false")).said).to.contain(
-          "The newest hour can be recorded only from",
+        expect((await run(world.cast.admin, "call telemetry.resolve false")).said).to.match(
+          /The newest hour can be recorded only from.* add --accept-open-hours/,
         );
+        await govern("call telemetry.resolve false --accept-open-hours");
         expect(await recorded()).to.equal(lastEpoch - 1n);
       });
 
@@ -224,7 +225,7 @@ for (const isOlder of [false, true])
         await delay("RISK", risk(), 0);
         const { authority, telemetry } = as(world.cast.admin);
         await send(authority.setTargetFunctionRole(telemetry, [telemetry.record.fragment.selector], 0));
-        const { done, said } = await govern("call telemetry.resolve false --dry-run", risk());
+        const { done, said } = await govern("call telemetry.resolve false --dry-run --accept-open-hours", risk());
         expect(done).to.equal("call resolve");
         await govern(`call ${/govern propose (.*)/.exec(said)![1]}`);
         expect((await govern("call telemetry.resolve false", risk())).done).to.equal("call resolve, call record");

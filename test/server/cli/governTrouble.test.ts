@@ -219,9 +219,13 @@ describe("governing a deal in trouble", function () {
     const [lost, next] = [world.cast.investors[0]!.address, world.cast.equity.address];
     await handOver();
     const [line, freezing] = [`propose facility1.class0.recover ${lost} ${next}`, `call gate.freeze ${lost} true`];
-    expect((await govern(`${line} --dry-run`, world.cast.offices.COMPLIANCE)).said).to.contain(freezing);
-    expect((await prepare("COMPLIANCE", line)).said).to.contain(freezing);
-    const proposal = await bySafe("COMPLIANCE", line);
+    for (const { code, said } of [await govern(line, world.cast.offices.COMPLIANCE), await prepare("COMPLIANCE", line)])
+      expect([code, said.includes(freezing), said.includes("add --accept-unfrozen-wallet")], said).to.deep.equal([
+        1,
+        true,
+        true,
+      ]);
+    const proposal = await bySafe("COMPLIANCE", `${line} --accept-unfrozen-wallet`);
     expect((await govern("list")).out).to.contain(freezing);
     await bySafe("FREEZER", freezing);
     expect((await govern("list")).out).not.to.contain(freezing);

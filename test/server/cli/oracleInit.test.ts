@@ -142,7 +142,13 @@ describe("rackbond oracle init", () => {
     const uriOf = (name: string) => `keystore:${name}.json?password-file=${name}.password`;
     await run(["oracle", "init", "first", ...FIRM, ...URLS], { RACKBOND_GAS_KEY: uriOf("none") });
     const keys = ["--report-key", uriOf("first/keys/report"), "--gas-key", uriOf("first/keys/gas")];
-    expect((await init(...FIRM, ...URLS, ...keys)).said).to.contain("report.mark");
+    for (const data of [[], ["--data", "first/data"]])
+      expect((await init(...FIRM, ...URLS, ...keys, ...data)).said).to.contain("add --accept-no-mark");
+    expect(readdirSync(root)).to.deep.equal(["first"]);
+    expect((await run(["oracle", "init", "new", ...FIRM, ...URLS, ...keys, "--accept-no-mark"])).code).to.equal(0);
+    mkdirSync(join(root, "first/data"));
+    writeFileSync(join(root, "first/data/report.mark"), "");
+    await init(...FIRM, ...URLS, ...keys, "--data", "first/data");
     expect(cardIn()).to.include({ reportAddress: cardIn("first").reportAddress });
     expect(readdirSync(join(root, "oracle"))).to.have.members(["card.json", "settings.json"]);
   });

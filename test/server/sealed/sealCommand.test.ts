@@ -128,6 +128,14 @@ describe("rackbond seal", () => {
     expect(asked).to.deep.equal([]);
   });
 
+  it("gives all months of several hosts only to one who accepts other tenants", async () => {
+    for (const hosts of ["2,3", "all --api"])
+      expect((await seal(`share --keys secret --months all --out none --hosts ${hosts}`)).said).to.contain(
+        "add --accept-other-tenants",
+      );
+    expect(await shared("share --hosts 2,3 --months all --accept-other-tenants")).to.have.length(2);
+  });
+
   it("gives an arbiter one reading", async () => {
     const scopes = await shared(`reading --gpu ${UUIDS[0]} --hour 2025-11-24T16:00 --api`);
     expect(scopes).to.deep.equal([scopeText(scopeOf(reading))]);

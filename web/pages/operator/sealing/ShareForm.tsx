@@ -46,7 +46,8 @@ export function ShareForm({ lotId, nodes, keys }: ShareFormProps) {
   // Leases that could not be read show no tenant, so their months need the tick too.
   const sharedMonths = findSharedMonths(months ?? [], leases.data ?? [], lastEpoch ?? null);
   const choice = [lotId, recipient, nodeIds, months].join(" ");
-  const isStopped = sharedMonths.length > 0 && acceptedFor !== choice;
+  const isShared = recipient === "agent" ? nodeIds.length > 1 : sharedMonths.length > 0;
+  const isStopped = isShared && acceptedFor !== choice;
   const isTooLarge = nodeIds.length * (months?.length ?? 1) * LINE_BYTES > MAX_KEY_FILE_BYTES;
   const fault =
     recipient !== "agent" && months === undefined ? words.badMonths : isTooLarge ? words.tooMany : undefined;
@@ -102,10 +103,10 @@ export function ShareForm({ lotId, nodes, keys }: ShareFormProps) {
           ))}
         </SimpleGrid>
       )}
-      {sharedMonths.length > 0 && (
+      {isShared && (
         <Checkbox
           label={words.acceptOtherTenants}
-          description={words.otherTenants(sharedMonths.join(", "))}
+          description={recipient === "agent" ? words.manyHosts : words.otherTenants(sharedMonths.join(", "))}
           checked={!isStopped}
           onChange={() => setAcceptedFor(isStopped ? choice : undefined)}
         />

@@ -29,6 +29,7 @@ export const sealingWords = withLabels({
     acceptOtherTenants: "I accept that these keys may show the hours of other tenants.",
     otherTenants: (months: string) =>
       `A key opens whole months and cannot be taken back. This lot is not known to have one and the same lessee throughout ${months}.`,
+    manyHosts: "These keys open several hosts in every month. An agent needs only the key of its own host.",
     download: "Download the viewing keys",
     saved: (file: string, count: string) => `${file} has ${counted(count, "key")}.`,
     uncovered: (scope: string) => `The keys above do not open ${scope}. Open this lot's secret.`,
@@ -59,6 +60,7 @@ export const sealingWords = withLabels({
     acceptOtherTenants: "この鍵で他のテナントの利用状況も閲覧できる可能性があることを了承します。",
     otherTenants: (months: string) =>
       `鍵で閲覧できる範囲は月単位で、渡した鍵は取り消せません。${months}の全期間を通じて、このロットの借り手が同一であることを確認できません。`,
+    manyHosts: "この鍵では複数のホストの全期間を閲覧できます。エージェントに必要なのは、そのホストの鍵だけです。",
     download: "閲覧鍵をダウンロード",
     saved: (file: string, count: string) => `${file}には${count}個の鍵があります。`,
     uncovered: (scope: string) => `上の鍵では${scope}を閲覧できません。このロットのシークレットを開いてください。`,
