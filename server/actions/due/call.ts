@@ -96,6 +96,6 @@ export interface Review extends Watched, Caller {
   readonly call: (
     name: FacilityFunction,
     args: readonly unknown[],
-    details: Pick<DueCall, "text" | "notDue" | "lastMeterAt"> & { readonly about?: string },
+    details: Pick<DueCall, "text" | "notDue" | "lastMeterAt" | "stop"> & { readonly about?: string },
   ) => Promise<string | undefined>;
 }
