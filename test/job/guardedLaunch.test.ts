@@ -261,7 +261,7 @@ describe("the launch of the guide to a first deal, on a public chain", function 
     ].map((values) => authority.interface.encodeFunctionData("grantRole", values as [bigint, string, number]));
     for (const data of grants) await send(authority.schedule(authority, data, 0));
     const { timestamp } = (await stage.provider.getBlock("latest"))!;
-    await stage.provider.send("evm_mine", [timestamp + 5 * Number(DAY_SEC)]);
+    await stage.provider.send("evm_mine", [timestamp + 5 * DAY_SEC]);
     await send(authority.multicall(grants));
     for (const line of [creation(), "deploy verify"])
       expect(await refusal(STAFF, line), line)
