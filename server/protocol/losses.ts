@@ -28,7 +28,6 @@ export const LOSSES = {
   keptRent: "rent that the investors count on can go to the seller",
   unfrozenWallet: "the lost wallet is not frozen, so anyone can send its money to it",
   noMark: "the report key's mark is missing, which is safe only if the key has never signed",
-  oldValues: "markets lend at the old values until the markdown is executed",
   openHours: "former oracles can halt telemetry again with hours that are not recorded",
   noHandover: "the roles are not handed over, or an account holds more power than the hand-over gives",
   unbondedOracles: "an oracle lacks its bond, or can take it away",

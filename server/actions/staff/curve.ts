@@ -87,7 +87,6 @@ export const setCurve = defineAction({
       "do not follow the GPU price index, even if it is being published",
     ),
   },
-  losses: ["oldValues"],
   async plan(context, { model, values, days: validSec, ignoreIndex }) {
     const { contracts } = context;
     const modelId = id(model);

@@ -2,9 +2,8 @@ import type { Interface } from "ethers";
 
 import { interfacesOf } from "../../protocol/contracts.ts";
 import { isOlderSystem } from "../../protocol/released.ts";
-import { hasRealMoney } from "../../protocol/testMoney.ts";
 import type { ActionContext, Call } from "../action.ts";
-import { stopping, type Warning } from "../risks.ts";
+import type { Text } from "../figures.ts";
 
 // A proposal is public for a day or more. Whoever reads of a markdown can borrow at the old value until then.
 
@@ -23,17 +22,9 @@ export const WITHDRAWAL = {
   ja: "格付けがなくなると、このリース先の停止中または未証明のロットは、すべての案件でゼロと評価されます（0.5.0以降のコントラクトでは、条件に記載されたロットは疑義のままです）。撤回はリース先が支払えない場合に限ってください。",
 };
 
-/** Says what the guardian can pause before a markdown. Stops it while a market has real money to lend. */
-export async function markdownAdvice(chain: Chain): Promise<Warning[]> {
-  const { deployment, contracts } = chain;
-  if (isOlderSystem(deployment.addresses)) return [LOWER, OLDER_VAULT];
-  if (!(await hasRealMoney(chain))) return [LOWER];
-  for (const { id: marketId } of deployment.facilities.flatMap(({ markets }) => markets)) {
-    const { totalSupplyAssets, totalBorrowAssets } = await contracts.markets.market(marketId);
-    if (totalSupplyAssets > totalBorrowAssets && !(await contracts.markets.isBorrowingPaused(marketId)))
-      return [stopping("oldValues", LOWER)];
-  }
-  return [];
+/** Says what the guardian can pause before a markdown. */
+export function markdownAdvice({ deployment }: Pick<Chain, "deployment">): Text[] {
+  return isOlderSystem(deployment.addresses) ? [LOWER, OLDER_VAULT] : [LOWER];
 }
 
 /** Whether a call makes any input of the values worse than it is now. */

@@ -27,7 +27,6 @@ export const rateLessee = defineAction({
   title: TITLE,
   about: "rate a lessee, or renew or withdraw its rating; proposes that if the role has a delay",
   fields: { lessee: addressField(INPUT_WORDS.lessee, "account of the lessee"), grade: gradeField, days: validityField },
-  losses: ["oldValues"],
   async plan(context, { lessee, grade, days: validSec }) {
     const { valuation } = context.contracts;
     const old = await valuation.ratingOf(lessee);

@@ -9,7 +9,7 @@ import type { Act } from "./transactions.ts";
 export async function markdownWarnings(governance: Governance, acts: readonly Act[]): Promise<Warning[]> {
   const proposals = acts.filter(({ verb }) => verb === "propose");
   if (!(await inTurn(proposals, (act) => isMarkdown(governance, act))).includes(true)) return [];
-  return [...(await markdownAdvice(governance)), ...(acts.some(isWithdrawal) ? [WITHDRAWAL] : [])];
+  return [...markdownAdvice(governance), ...(acts.some(isWithdrawal) ? [WITHDRAWAL] : [])];
 }
 
 function isWithdrawal({ data }: OfficeCall): boolean {

@@ -20,7 +20,6 @@ import {
   reviewLending,
   unsafeLendingWords,
 } from "../../../server/cli/govern/lending.ts";
-import { markdownAdvice } from "../../../server/actions/staff/markdown.ts";
 import { markdownWarnings } from "../../../server/cli/govern/markdown.ts";
 import { renunciation, seating } from "../../../server/cli/govern/offices.ts";
 import { cancellation, execution } from "../../../server/cli/govern/proposals.ts";
@@ -434,19 +433,6 @@ describe("the limits of rackbond govern", () => {
       const acts = actsOf(governance, isDirect ? call : proposing(governance, call));
       const warnings = await markdownWarnings(governanceOf(chain), acts);
       return outlineOf({ warnings }, KNOWN);
-    });
-    it("stops it only while a market has real money to lend", async () => {
-      const listLosses = async (totalBorrowAssets: bigint, isPaused: boolean) => {
-        const markets = {
-          market: () => ({ totalSupplyAssets: 2n, totalBorrowAssets }),
-          isBorrowingPaused: () => isPaused,
-        };
-        const deployment = { ...governance.deployment, chainId: 8453, facilities: [{ markets: [{ id: ZeroHash }] }] };
-        const chain = { deployment, contracts: { markets }, provider: { getCode: () => "0x00" } };
-        return (await markdownAdvice(chain as never)).map(({ loss }) => loss);
-      };
-      expect(await listLosses(1n, false)).to.deep.equal(["oldValues"]);
-      expect([await listLosses(1n, true), await listLosses(2n, false)]).to.deep.equal([[], []]);
     });
     const WARNED = "lower";
     check("warns of a worse rating", {}, WARNED);
