@@ -131,7 +131,7 @@ async function finance({ cast, provider, network, deployment, facility, as, run 
     await as(cast.operator).bonds.requiredLotAssets(1),
   );
   await run(cast.operator, "operator bond", { lot: 1 });
-  await run(cast.operator, "operator pledge", { lot: 1 });
+  await run(cast.operator, "operator pledge", { lot: 1, "accept-others-deal": true });
   await run(cast.sponsor, "operator draw", { lot: 1, amount: COST, pay: "sponsor" });
   await send(own.startPerforming());
 }

@@ -299,6 +299,7 @@ describe("an operator", function () {
     await button("Offer the lot", advance).click();
     await dialog().getByText("Effective yearly rate").waitFor();
     await dialog().getByText("168,000.00").first().waitFor();
+    await page.getByLabel("I have checked this, and accept it").check(); // the sponsor is another account
     await confirmAll(page);
     await stage.answer();
     await advance.getByText("The lot is financed with 168,000.00 tUSD").waitFor();

@@ -204,12 +204,12 @@ describe("the guide for operators", function () {
       );
       const financed = (await done(`${other} --cost 10000 --oracles $API --allow-private`, own))["lotId"]!;
       await answer();
-      await done(`pledge --lot ${financed} --facility "Rackbond Three"`, own);
+      await done(`pledge --lot ${financed} --facility "Rackbond Three" --accept-others-deal`, own);
       await done(`pledge --lot ${financed} --withdraw`, own);
       expect(await job.program.contracts.registry.lienOfferedTo(financed)).to.equal(ZeroAddress);
       await done(`pledge --lot ${financed} --facility "Rackbond Two" --accept-others-deal`, own);
       await refused(`draw --lot ${financed} --dry-run`, sponsor, "The facility is still raising money");
-      const { facility } = await done(`pledge --lot ${financed} --facility "Rackbond Three"`, own);
+      const { facility } = await done(`pledge --lot ${financed} --facility "Rackbond Three" --accept-others-deal`, own);
       const offered = await api.list<LotDetail>("v1/lots", "after", { offeredTo: facility! });
       expect(offered.map((lot) => lot.lotId)).to.deep.equal([financed]);
       // The simulated sponsor leaves this lot in Finland alone. A real one is stopped, and decides.

@@ -27,15 +27,9 @@ function borrowerWarnings(borrower: string | null, operator: string): Text[] {
   ];
 }
 
-/** No contract makes a sponsor pass the price on, so a sale through another sponsor stops. */
-function listSaleWarnings(sale: Text, sponsor: string, operator: string): Warning[] {
-  return [BigInt(sponsor) === BigInt(operator) ? sale : stopping("othersDeal", sale), FOR_GOOD];
-}
-
 /** What a lot's operator has to know before it offers the lot. `amount` formats the facility's token. */
-export function offerWarnings(advance: Advance, operator: string, amount: (assets: string) => string): Warning[] {
+export function offerWarnings(advance: Advance, operator: string, amount: (assets: string) => string): Text[] {
   const { ownership, borrower, sponsor, stage } = advance;
-  // Only a demo has a loan that takes the lots of others than its borrower.
   if (ownership !== "purchase") return borrowerWarnings(borrower, operator);
   if (stage === "Pledged") return [FOR_GOOD];
   const most = amount(advance.advanceAssets);
@@ -43,7 +37,18 @@ export function offerWarnings(advance: Advance, operator: string, amount: (asset
     en: `You are SELLING this hardware. The price is what the sponsor draws, at most ${most}, and it is paid to the sponsor ${sponsor}. The first draw makes the sale, however small it is.`,
     ja: `これはハードウェアの売却です。代金はスポンサーが引き出す額（最大${most}）で、スポンサー${sponsor}に支払われます。金額にかかわらず、最初の引き出しで売却が成立します。`,
   };
-  return listSaleWarnings(sale, sponsor, operator);
+  return [sale, FOR_GOOD];
+}
+
+/** No contract makes a sponsor pass on what it draws, so an operator's consent to another's deal stops. */
+export function stopOthersDeal(sponsor: string, operator: string): Warning[] {
+  if (BigInt(sponsor) === BigInt(operator)) return [];
+  return [
+    stopping("othersDeal", {
+      en: `The facility pays its sponsor ${sponsor}, and the sponsor pays you. No contract enforces that, so agree on it first.`,
+      ja: `案件はスポンサー${sponsor}に支払い、その資金はスポンサーから受け取ります。コントラクトはこれを強制しないため、事前に合意してください。`,
+    }),
+  ];
 }
 
 type Successor = Pick<Lender, "address"> & Partial<Lender>;
@@ -60,8 +65,9 @@ export async function successorWarnings(
   const { contracts, account } = context;
   const successor = contracts.facility(address);
   const [old, next] = await Promise.all([ownershipOf(contracts.facility(from)), ownershipOf(successor)]);
-  if (next.ownership !== "purchase")
-    return borrowerWarnings(next.borrower, account).map((text) => stopping("othersDeal", text));
+  const sponsor = await successor.sponsor();
+  const stops = stopOthersDeal(sponsor, account);
+  if (next.ownership !== "purchase") return [...borrowerWarnings(next.borrower, account), ...stops];
   if (old.ownership === "purchase") return [FOR_GOOD];
   let mostAssets = 0n;
   for (const lotId of await lotsOf(context, from))
@@ -70,10 +76,9 @@ export async function successorWarnings(
   if (mostAssets === 0n) return [FOR_GOOD];
   const { amount } = formatterOf(await namedUnitOf(context, await successor.asset()));
   const most = amount(min(mostAssets, await budgetAssetsOf(context, address, initialReserveAssets)));
-  const sponsor = await successor.sponsor();
   const sale = {
     en: `The successor is a purchase, so you are SELLING your hardware, for at most ${most}. That money pays the holders of the present facility, and any rest goes to the sponsor ${sponsor}.`,
     ja: `借り換え先は買取型のため、これはハードウェアの売却です。代金は最大${most}で、現在の案件の保有者に支払われ、残額はスポンサー${sponsor}が受け取ります。`,
   };
-  return listSaleWarnings(sale, sponsor, account);
+  return [sale, FOR_GOOD, ...stops];
 }

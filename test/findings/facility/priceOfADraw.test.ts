@@ -71,8 +71,10 @@ describe("The default draw of a purchase", function () {
     );
     // The facility holds the first price, so that draw cannot pass it on.
     expect((await w.run(w.operator, first!)).text).to.contain("Operator_PriceHeld");
-    for (const line of [first!.replace("--pay operator", "--pay sponsor"), last!])
-      expect((await w.done(w.operator, line)).text).not.to.contain("SELLS");
+    expect((await w.done(w.operator, first!.replace("--pay operator", "--pay sponsor"))).text).not.to.contain("SELLS");
+    expect((await w.done(w.operator, last!)).text)
+      .to.match(/for earlier draws:? +750,000,000/)
+      .and.not.contain("SELLS");
     expect(await deal.millions()).to.deep.equal([750, 750]);
     expect((await deal.cashOf(w.bob)) - had).to.equal(750_000_000);
   });

@@ -202,7 +202,8 @@ describe("a deployment of 0.10.0", function () {
       );
     }
     await s.done(sponsor, publishing);
-    await s.done(operator, pledging);
+    expect((await s.run(operator, pledging)).said).to.include("add --accept-others-deal");
+    await s.done(operator, `${pledging} --accept-others-deal`);
     await s.done(operator, `${drafting()} --dry-run`);
     await s.done(sponsor, `sponsor start-funding --facility ${facility}`);
     await s.done(

@@ -180,7 +180,7 @@ describe("the guides' commands", function () {
       await send(s.coinOf(holder).approve(address, targetAssets));
       await send(s.as(holder).facility(address).subscribe(index, targetAssets));
     }
-    await done(operator, `operator pledge --lot ${FREE} --facility ${address}`);
+    await done(operator, `operator pledge --lot ${FREE} --facility ${address} --accept-others-deal`);
     await done(sponsor, `sponsor start-funding --facility ${address}`);
     const before = await s.coinOf(operator).balanceOf(operator);
     await done(sponsor, `sponsor draw --lot ${FREE} --pay operator`);

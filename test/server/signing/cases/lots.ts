@@ -91,6 +91,6 @@ export const LOT_CASES: readonly MarketCase[] = [
     verbs: ["operator pledge"],
     inputs: [],
     only: "ignoresPortal",
-    prepare: (s) => ({ by: s.cast.operator, flags: `--lot ${FREE} --facility ${s.facility}` }),
+    prepare: (s) => ({ by: s.cast.operator, flags: `--lot ${FREE} --facility ${s.facility} --accept-others-deal` }),
   },
 ];
