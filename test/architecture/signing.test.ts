@@ -34,6 +34,6 @@ describe("what is signed", () => {
       expect(found(text), text).to.deep.equal(["web/b.tsx"]);
     expect(found("api.signIn(key); provider.send(a)")).to.deep.equal([]);
     expect(found("signA(key)", "server/actions/b.ts")).to.deep.equal([]);
-    expect(findJudges([{ path: "web/b.tsx", text: 'if (warning.level === "stops") a();' }])).to.have.length(1);
+    expect(findJudges([{ path: "web/b.tsx", text: 'if (warning.level === "asks") a();' }])).to.have.length(1);
   });
 });

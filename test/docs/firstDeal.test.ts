@@ -12,7 +12,7 @@ const addressOf = (digit: number) => `0x${String(digit).repeat(40)}`;
 const VALUES: Record<string, string> = {
   API: "http://127.0.0.1:3000",
   CHAIN_ID: "31337",
-  ID: "1001",
+  HASH: `0x${"2".repeat(64)}`,
   INVOICE: "RB-1-001",
   PROPOSAL: `0x${"1".repeat(64)}`,
   ORACLES: [1, 2, 3, 4].map(addressOf).join(),
@@ -53,7 +53,7 @@ describe("the guide to a first deal", () => {
 
   it("names only verbs that exist", async () => {
     const named = [...guide.matchAll(/`([a-z]+) ([a-z-]+)`/g)];
-    expect(named.length).to.be.at.least(10);
+    expect(named.length).to.be.at.least(9);
     for (const [text, group, verb] of named) {
       const command = (await program(group)).commands.find((one) => one.name() === group);
       expect(

@@ -19,9 +19,6 @@ export const STATED_RISKS: Record<string, TestName[]> = {
   ],
   "docs/rules/module-risks.md#gpu-hours": [["findings/compute/spotLockout", "a spot buyer who is locked out"]],
   "docs/rules/threats.md#offices": [["findings/facility/officesChooseTheBidder", "chooses who may bid"]],
-  "docs/rules/threats.md#a-false-portal": [
-    ["server/signing/applicationHash", "is believed under its id at the first reading"],
-  ],
   "docs/rules/deal.md#8-limits": [
     ["findings/facility/unpaidFeeAndPausedDraws", "small losses that stay"],
     ["findings/facility/borrowerCannotStopTheSale", "the fee that is due stays a risk"],

@@ -8,7 +8,7 @@ import { listLaunchStops } from "../../server/actions/sponsor/launchStops.ts";
 import { readDeployment } from "../../server/cli/commandContext.ts";
 import type { StepState } from "../../server/cli/deploy/state.ts";
 import { OFFICES, ROLES } from "../../server/deploy/governance.ts";
-import { contractsAt, send } from "../../server/protocol/contracts.ts";
+import { contractsAt, deployed, send } from "../../server/protocol/contracts.ts";
 import { INVESTOR_CATEGORIES } from "../../server/protocol/deal.ts";
 import { PERMITS, selectorOf } from "../../server/protocol/permits.ts";
 import { batchText } from "../../server/protocol/safe.ts";
@@ -101,8 +101,8 @@ describe("the launch of the guide to a first deal, on a public chain", function 
   before(async () => {
     stage = await startDeployStage(CHAIN_ID);
     for (const { address } of [DEPLOYER, ADMIN, STAFF]) await stage.fund(address, 10n);
-    const token = await new TestStable__factory(DEPLOYER.connect(stage.provider)).deploy();
-    asset = await (await token.waitForDeployment()).getAddress();
+    const token = await deployed(new TestStable__factory(DEPLOYER.connect(stage.provider)).deploy());
+    asset = await token.getAddress();
     testCode = await stage.provider.getCode(asset);
     await stage.provider.send("anvil_setCode", [asset, `${testCode}00`]);
     const { code } = blocks(readFileSync("docs/guide/first-deal.md", "utf8")).find(({ info }) => info === "sh launch")!;

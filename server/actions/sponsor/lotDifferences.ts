@@ -5,6 +5,7 @@ import { calendarOf, later } from "../../model/dealTerms.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { isLocalChain } from "../../protocol/localChain.ts";
 import { readInPages } from "../../protocol/pages.ts";
+import { counted } from "../../protocol/plural.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { isTestMoney } from "../../protocol/testMoney.ts";
 import { chainTimeAt, type ActionContext } from "../action.ts";
@@ -81,7 +82,7 @@ export async function describeDifferences(
     const count = BigInt(gpuCount) - openCounts[index]!;
     if (openCounts[index] !== 0n)
       found.push({
-        en: `The named lots have ${count} GPUs for "${name}" of the deal file, which has ${gpuCount}.`,
+        en: `The named lots have ${counted(count, "GPU")} for "${name}" of the deal file, which has ${gpuCount}.`,
         ja: `案件ファイルの「${name}」のGPUは${gpuCount}基ですが、指定されたロットでは${count}基です。`,
       });
   }

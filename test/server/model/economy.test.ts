@@ -6,6 +6,7 @@ import fc from "fast-check";
 import { assumptionWarningsIn, dealIn } from "../../../server/model/deal/application.ts";
 import { staleWarningsOf, withoutAssumptions } from "../../../server/model/deal/assumptions.ts";
 import { reviewOf } from "../../../server/model/deal/review.ts";
+import { NEW_DEAL } from "../../../server/model/deal/reading.ts";
 import { checkDeal, parseDeal } from "../../../server/model/dealFile.ts";
 import { cashAssets, sumReceipts } from "../../../server/model/facility.ts";
 import { caseOf, onSchedule } from "../../../server/model/risk/cases.ts";
@@ -255,8 +256,9 @@ describe("the usual terms of a loan", () => {
     const bare = parseDeal(
       "bare",
       JSON.parse(text, (key, value: unknown) => (assumed.test(key) ? undefined : value)),
+      NEW_DEAL,
     );
-    const { content, notes } = parseDeal("whole", JSON.parse(text));
+    const { content, notes } = parseDeal("whole", JSON.parse(text), NEW_DEAL);
     for (const deal of [dealIn(text), startOf(content).deal])
       expect(JSON.stringify(deal)).to.equal(JSON.stringify(bare.content));
     expect(assumptionWarningsIn(text)).to.have.length(6);
