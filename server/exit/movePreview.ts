@@ -8,12 +8,13 @@ import { minus, sum } from "../protocol/bigints.ts";
 import { countryText } from "../protocol/bytes.ts";
 import { ltvBpsOf } from "../protocol/cover.ts";
 import { ownershipOf } from "../protocol/financing/ownershipOf.ts";
+import type { Stop } from "../protocol/losses.ts";
 import { BPS } from "../protocol/units.ts";
 import { coverLimitText, coverText, percentExactText, percentUpText } from "../wording/ratios.ts";
 import { dateText } from "./reasons.ts";
 import { timeOf, type Holder } from "./steps.ts";
 
-// What the signers of a move should read first. It stops nothing, and neither does a failure to find it out.
+// What the signers of a move should read first. A projection stops nothing, and neither does a failure to make it.
 
 const BREACH = "Warning: the successor would break a covenant.";
 
@@ -38,6 +39,21 @@ export async function previewMove(
     ...(isChecked ? await warn("countries and reporting", testLots) : []),
     ...(isChecked ? await warn("loan to value and debt service cover", testRatios) : []),
   ];
+}
+
+/** The lots in a country that the successor forbids. That breach is certain and lasts, so it stops the move. */
+export async function findForbiddenLots(holder: Holder, from: string, to: string): Promise<Stop[]> {
+  const { registry, facility } = holder.contracts;
+  if (await isOlder("facility", facility(to))) return [];
+  const { countries } = await facility(to).covenants();
+  const stops: Stop[] = [];
+  for (const lotId of countries.length === 0 ? [] : await lotsOf(holder, from))
+    if (!countries.includes(await registry.country(lotId)))
+      stops.push({
+        loss: "breach",
+        en: `Lot ${lotId} is in a country that ${to} forbids, so its cash would be trapped.`,
+      });
+  return stops;
 }
 
 /** Says what the close of a facility pays its equity, of its cash and of a price that is still to be paid. */

@@ -224,6 +224,22 @@ describe("The ways to create a facility", function () {
     await run(admin, check([lotId, otherId]));
   });
 
+  it("refuse a lease whose efficiency clause can cut the rent, until the file says so", async () => {
+    const efficiency = {
+      metric: "Pue",
+      targetUnits: 13_000,
+      sharedBps: 5_000,
+      maxBps: 500,
+      kWhRateAssets: "1",
+    } as const;
+    const check = `deal --check deal.json --lots ${await letLot((terms) => ({ ...terms, tripleNet: false, efficiency }))}`;
+    const small = { classes: [{ principal: "10000", coupon: "9%" }], operatingCosts: {} };
+    writeDeal(small, { tripleNet: false });
+    expect(await refuse(world.cast.admin, check)).to.contain("efficiencyCredit is 5");
+    writeDeal(small, { tripleNet: false, efficiencyCredit: "5%" });
+    await run(world.cast.admin, check);
+  });
+
   it("limit later leases to 48 months beyond the deal, although its file says nothing of them", async () => {
     const lotId = await letLot();
     writeDeal();

@@ -73,7 +73,7 @@ export async function successorWarnings(
   for (const lotId of await lotsOf(context, from))
     if ((await contracts.registry.lot(lotId)).operator.toLowerCase() === account.toLowerCase())
       mostAssets += (await limitOf(contracts, { address, advanceBps, isOlder: false }, lotId)).limitAssets;
-  if (mostAssets === 0n) return [FOR_GOOD];
+  if (mostAssets === 0n) return [FOR_GOOD, ...stops];
   const { amount } = formatterOf(await namedUnitOf(context, await successor.asset()));
   const most = amount(min(mostAssets, await budgetAssetsOf(context, address, initialReserveAssets)));
   const sale = {

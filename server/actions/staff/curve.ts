@@ -90,8 +90,13 @@ export const setCurve = defineAction({
   async plan(context, { model, values, days: validSec, ignoreIndex }) {
     const { contracts } = context;
     const modelId = id(model);
-    const nowAt = await dateInput(context, (await contracts.valuation.curve(modelId)).asOfAt);
+    const { asOfAt, referenceWad } = await contracts.valuation.curve(modelId);
+    const nowAt = await dateInput(context, asOfAt);
     const follows = ignoreIndex !== true && (await referenceDayOf(contracts, model, Number(nowAt))) > 0;
+    demand(follows || referenceWad === 0n || ignoreIndex === true || values !== undefined, "Staff_IndexStopped", {
+      en: "The curve follows an index that is not being published, so a renewal would end that link, and miss later falls of the price. Give --values that fit today's market, or --ignore-index to keep the present ones.",
+      ja: "曲線が連動する指数は現在公表されていないため、更新すると連動が終了し、以後の価格下落は反映されません。現在の市況に合う値を入力するか、指数に連動させないことを選んでください。",
+    });
     // With the newest day as its reference, a curve starts at exactly its own points.
     const newestAt = follows ? (await contracts.computeIndex.newest(modelId)).dayAt : 0n;
     const [dayAt, points] = values === undefined ? await renewalOf(context, modelId, newestAt) : [newestAt, values];

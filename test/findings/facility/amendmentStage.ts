@@ -48,8 +48,8 @@ export function withAmendmentStage(
 
   const stateOf = async ({ facility }: Made) => FACILITY_STATES[Number(await facility.state())];
   const debtOf = async ({ facility }: Made) => w.whole((await facility.classAt(0)).outstandingAssets);
-  const move = (old: Made, next: Pick<Made, "address">) =>
-    w.run(w.operator, `exit move --from ${old.address} --to ${next.address} --yes`);
+  const move = (old: Made, next: Pick<Made, "address">, flags = "") =>
+    w.run(w.operator, `exit move --from ${old.address} --to ${next.address} --yes${flags}`);
 
   async function claim({ facility, tokens }: Made) {
     for (const [index, holder] of [w.alice, w.operator].entries())

@@ -114,7 +114,7 @@ for (const isOlder of [false, true])
         const next = await w.raise(file, lotIds, safe.address);
         await old.facility.connect(w.operator).allowSuccessor(next.address);
         await w.valuation.appraise(old.address, lotIds);
-        const line = `exit move --from ${old.address} --to ${next.address}`;
+        const line = `exit move --from ${old.address} --to ${next.address} --accept-breach`;
         const batches = [await send(line), await send(line), await send(line)];
         expect([await stateOf(old), await stateOf(next)]).to.deep.equal(["Closed", "Performing"]);
         for (const batch of batches.slice(0, 2)) {
@@ -173,7 +173,7 @@ for (const isOlder of [false, true])
         const old = await breach(LOAN, 6);
         const file = await successorOf(6, 5_858_000, { lots: [LOT], covenants: LOAN.covenants });
         const next = await w.create(file, lotIds);
-        const { code, text } = await move(old, next);
+        const { code, text } = await move(old, next, " --accept-breach");
         expect([code, breachesIn(text).length], text).to.deep.equal([1, isOlder ? 0 : 1]);
         if (isOlder) expect(text).to.contain("Deployment_NoNewBusiness");
         else expect(text).to.contain("has raised only").and.contain("country").and.contain("pays 735,912.");

@@ -210,8 +210,9 @@ describe("the staff's commands", () => {
     await back();
     expect(await run(s.alice, `${CURVE} --dry-run`)).not.to.contain("ends the link");
     await s.reach(hour(24 * 7));
-    expect(await run(s.alice, `${CURVE} --dry-run`)).to.contain("ends the link");
-    expect(await renew()).to.deep.equal([0n, 5_400n]);
+    expect(await run(s.cast.admin, CURVE, 1)).to.contain("Staff_IndexStopped");
+    expect(await run(s.alice, `${CURVE} --ignore-index --dry-run`)).to.contain("ends the link");
+    expect(await renew(" --ignore-index")).to.deep.equal([0n, 5_400n]);
   });
 
   it("refuse an account without the office, a renewal of nothing, and an unknown model", async () => {

@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { id, ZeroAddress } from "ethers";
 
+import { listDefaultStops } from "../../../server/actions/sponsor/defaultedParties.ts";
 import { CATALOGUE } from "../../../server/actions/catalogue.ts";
 import { claim } from "../../../server/exit/classes.ts";
 import { openHolder, type Exit } from "../../../server/exit/steps.ts";
@@ -154,6 +155,17 @@ describe("a deal in trouble", () => {
     expect(await w.run(s.alice, "operator buy --lot 3 --keep-lease", 1)).to.include("sells lot 3 vacant");
     expect(await w.run(s.alice, "operator buy --lot 3")).to.include("ends within 30 days");
     expect((await s.contracts.leases.lease(3)).status.endCount).to.be.below(3n);
+  });
+
+  it("stops a new facility for a lessee that owes this one after its default, and for nobody else", async () => {
+    await w.perform("purchase");
+    const { dueAt } = await w.invoice();
+    const listLosses = async (party: string) =>
+      (await listDefaultStops({ ...s, deployment: w.made.deployment }, [party])).map(({ loss }) => loss);
+    await s.reach(dueAt + DAY + 2 * HOUR);
+    expect(await listLosses(s.bob.address), "arrears alone").to.deep.equal([]);
+    expect((await w.keeper()()).verbs).to.include("default");
+    expect([await listLosses(s.bob.address), await listLosses(s.alice.address)]).to.deep.equal([["inDefault"], []]);
   });
 
   it("pays a purchase off at the previewed price, after the date that is due and an appraisal", async () => {
