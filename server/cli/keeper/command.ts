@@ -54,7 +54,7 @@ export function keeperCommand(): Command {
     .option(
       "--feed-lots <ids>",
       "the only lots to update in the telemetry feed: comma-separated, or none; default: all reported lots",
-      lotsIn,
+      (text) => (text === "none" ? [] : lotsIn(text)),
     )
     .option("--no-covenants", "leave raises, breaches, defaults of facilities, auctions and the close to others")
     .option("--once", "do what is due now, say what is still waiting, and exit")

@@ -89,8 +89,11 @@ describe("A loan's lot on auction", function () {
   it("is bought by a bidder who began after the fire, and who is shown the evidence", async () => {
     await w.registry.revokeAttestation(1, 1);
     await begin();
+    expect((await w.run(w.alice, BID)).text).to.match(/above your limit.*will need --accept-unchecked-lot/);
     await fall();
-    const json = JSON.parse((await w.done(w.alice, `${BID} --json`)).out) as { preview?: object };
+    const json = JSON.parse((await w.done(w.alice, `${BID} --json --accept-unchecked-lot`)).out) as {
+      preview?: object;
+    };
     expect({ ...json, ...json.preview })
       .to.include({ evidenceClass: 0, isFrozen: false })
       .and.have.property("bookAssets")
@@ -105,7 +108,7 @@ describe("A loan's lot on auction", function () {
       expect((await w.run(w.alice, BID)).text).to.contain("Seen_Changed");
     }
     await w.time.increase(91 * DAY);
-    await w.done(w.alice, BID);
+    await w.done(w.alice, `${BID} --accept-unchecked-lot`);
   });
 
   it("is bought by `exit buy`, which shows the same evidence", async () => {

@@ -52,7 +52,10 @@ describe("Findings: exit move, from a loan", function () {
     const [next, said] = [await w.raise({ ...PURCHASE, advance: "95%" }), [] as string[]];
     const exit = await w.exitOf(w.operator, said);
     await move(exit, loan.address, next.address);
-    expect([await next.facility.state(), said.at(-1)!.endsWith("--accept-low-price")]).to.deep.equal([0n, true]);
+    expect([await next.facility.state(), said.some((line) => line.endsWith("--accept-low-price"))]).to.deep.equal([
+      0n,
+      true,
+    ]);
     await move({ ...exit, accepting: { acceptLowPrice: true } }, loan.address, next.address);
     expect(await w.registry.lienHolder(1), said.join("\n")).to.equal(next.address);
     expect(w.whole(await next.facility.totalDrawnAssets())).to.equal(9_500_000);

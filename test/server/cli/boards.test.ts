@@ -144,7 +144,7 @@ describe("a lot of H100, listed by UUID and serial", function () {
     const { sponsor } = stage.world.cast;
     const facility = await fundedFacility();
     const collateral = ["--lot", lotId!, "--facility", facility, "--rpc", stage.chain.url];
-    expect(await run("operator", "pledge", ...collateral)).to.include({ pledged: true });
+    expect(await run("operator", "pledge", ...collateral, "--accept-others-deal")).to.include({ pledged: true });
     const drawing = as(sponsor).facility(facility);
     const tooEarly = await answerOrRefusal(drawing.draw.staticCall(lotId!, COST_ASSETS));
     expect(tooEarly).to.have.property("code", "Facility_WeakEvidence");

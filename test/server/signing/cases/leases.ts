@@ -57,7 +57,7 @@ export const LEASE_CASES: readonly MarketCase[] = [
     always: /\.signedAt$/,
     async prepare(s) {
       const flags = `--draft ${await signDraft(s)}`;
-      rmSync(join(s.home, ".rackbond"), { recursive: true });
+      rmSync(join(s.home, ".rackbond"), { recursive: true, force: true });
       return { by: s.bob, flags };
     },
   },

@@ -65,7 +65,7 @@ export const SPONSOR_CASES: readonly MarketCase[] = [
     always: /\.lessees\.0$/,
     async prepare(s) {
       const { applicationHash } = await runForJson(s, s.cast.operator, `sponsor submit ${writeDeal(s)}`);
-      rmSync(join(s.home, ".rackbond"), { recursive: true });
+      rmSync(join(s.home, ".rackbond"), { recursive: true, force: true });
       return { by: s.cast.operator, flags: `--application ${applicationHash} --lots ${FREE}` };
     },
   },
