@@ -84,7 +84,9 @@ describe("a pilot of separate firms, as its guide says", function () {
     expect(listUnexpected(pilot.ground.printed)).to.deep.equal([]));
 
   it("has run every block of the guide, and logged no provider's key and no false alarm", () => {
-    expect(pilot.ground.steps.map(({ block }) => block)).to.include.members([...guideBlocks().keys()]);
+    // A block without a command, such as an export, is no step.
+    const blocks = [...guideBlocks()].flatMap(([name, code]) => (/^rackbond /m.test(code) ? name : []));
+    expect(pilot.ground.steps.map(({ block }) => block)).to.include.members(blocks);
     const logs = globSync(join(folder, "*.log"));
     expect(logs.length).to.be.above(10);
     const logsWith = (text: string) => logs.filter((log) => readFileSync(log, "utf8").includes(text));
