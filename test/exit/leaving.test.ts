@@ -115,9 +115,9 @@ describe("leaving with all servers gone", function () {
     await subscribe(cast.lender, facility, 1, w.costAssets - w.seniorAssets);
     expect(await w.exit(cast.sponsor, move, 1)).to.include("has raised only");
     await subscribe(cast.lender, facility, 0, w.seniorAssets);
-    for (const flag of ["", " --withdraw"]) await w.exit(cast.operator, `allow-${move}${flag}`);
+    for (const flag of [" --accept-others-deal", " --withdraw"]) await w.exit(cast.operator, `allow-${move}${flag}`);
     expect(await w.exit(cast.sponsor, move, 1)).to.include("has to agree first");
-    await w.exit(cast.operator, `allow-${move}`);
+    await w.exit(cast.operator, `allow-${move} --accept-others-deal`);
     w.free.searched.clear();
     await w.exit(cast.sponsor, move);
     expect([...w.free.searched], "a search for a creation reads the whole history").not.to.include(

@@ -166,7 +166,9 @@ describe("operator allow-move on a deployment of 0.10.0", () => {
     const { released } = contractsAt(deployment.addresses, cast.admin.connect(provider));
     const next = createdIn(await send(released!.facilities.create(makeSuccessorSettings(world)))).facility;
     const allow = (flags: string, code = 0) => runIn(world, cast.operator, `operator allow-move ${flags}`, code);
-    expect(await allow(`--from ${deployment.facilities[0]!.address} --to ${next}`)).to.include("keep the whole price");
+    expect(await allow(`--from ${deployment.facilities[0]!.address} --to ${next} --accept-others-deal`)).to.include(
+      "keep the whole price",
+    );
     expect(await allow(`--from ${next} --withdraw`, 1)).to.include("without its operators' consent");
   });
 });

@@ -9,6 +9,7 @@ import { proposeLoan } from "../../../server/actions/operator/loanProposal.ts";
 import { dealTextOf, openApplicationOf } from "../../../server/actions/operator/loans.ts";
 import { appliedLoanOf, planApply, planLoanDraw, planRestOfApply } from "../../../server/actions/operator/loanSteps.ts";
 import { priceFormatter } from "../../../server/actions/operator/price.ts";
+import { readApplicationId } from "../../../server/actions/sponsor/applicationHash.ts";
 import { isCreatedAsFiled } from "../../../server/actions/sponsor/creation.ts";
 import { dossierOf } from "../../../server/actions/sponsor/dossier.ts";
 import { progressOf } from "../../../server/actions/sponsor/progress.ts";
@@ -360,7 +361,7 @@ describe("operator borrow", function () {
       const { admin, lender } = world.cast;
       const { authority } = as(admin);
       const [noAgent, noRole] = ["govern grant AGENT", "staff give-roles"];
-      const applicationId = /--application (\d+)/.exec(show)![1]!;
+      const applicationId = readApplicationId(/--application (\w+)/.exec(show)![1]!);
       expect(await planRestOfApply(await borrower(), applicationId, FORMAT).catch(codeOf)).to.equal("Agent_NoRoles");
       const readStage = async () => (await appliedLoanOf(await borrower(), applicationId))!.stage;
       expect(await readStage()).to.equal("issuer");
@@ -386,7 +387,7 @@ describe("operator borrow", function () {
       const facilities = [{ address: facility, classTokens, prices: [], markets: [] }];
       writeFileSync(join(world.folder, "deployment.json"), JSON.stringify({ ...world.deployment, facilities }));
       const before = await balance();
-      const applicationId = /--application (\d+)/.exec(show)![1]!;
+      const applicationId = readApplicationId(/--application (\w+)/.exec(show)![1]!);
       const stepsOf = async (planOf: typeof planLoanDraw, seen: Partial<ActionContext> = {}) => {
         const context = { ...(await borrower()), ...seen };
         const plan = await planOf(context, applicationId, FORMAT);
