@@ -202,7 +202,7 @@ describe("a deployment of 0.10.0", function () {
       );
     }
     await s.done(sponsor, publishing);
-    expect((await s.run(operator, pledging)).said).to.include("add --accept-others-deal");
+    expect(await s.done(operator, pledging).catch(String)).to.include("add --accept-others-deal");
     await s.done(operator, `${pledging} --accept-others-deal`);
     await s.done(operator, `${drafting()} --dry-run`);
     await s.done(sponsor, `sponsor start-funding --facility ${facility}`);

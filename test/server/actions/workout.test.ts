@@ -43,6 +43,7 @@ describe("a deal in trouble", () => {
   it("tells an operator that an offer to a purchase is a sale, and promises it no release", async () => {
     await w.create("purchase");
     await w.fund();
+    await w.run(s.cast.operator, "operator pledge --lot 3 --withdraw");
     expect(await w.run(s.cast.operator, "operator pledge --lot 3", 1)).to.include("add --accept-others-deal");
     const said = await w.run(s.cast.operator, "operator pledge --lot 3 --accept-others-deal");
     expect(said).to.include("SELLING").and.include("at most 150,000.00").and.include(s.cast.sponsor.address);
