@@ -2,6 +2,7 @@ import { testPlaceAndReports } from "../actions/operator/firstTests.ts";
 import { namedUnitOf } from "../actions/operator/amounts.ts";
 import { lotsOf } from "../actions/pledged.ts";
 import { readSeniorAssets } from "../model/call/priceNow.ts";
+import { siteObstacles } from "../model/financing/covenants.ts";
 import { projectSuccessor, readClosingCash, type Move } from "../model/financing/successor.ts";
 import { isOlder } from "../older/marks.ts";
 import { minus, sum } from "../protocol/bigints.ts";
@@ -41,18 +42,19 @@ export async function previewMove(
   ];
 }
 
-/** The lots in a country that the successor forbids. That breach is certain and lasts, so it stops the move. */
+/** The lots in a country that the successor or their lease forbids. That breach is certain and lasts, so it stops the move. */
 export async function findForbiddenLots(holder: Holder, from: string, to: string): Promise<Stop[]> {
-  const { registry, facility } = holder.contracts;
-  if (await isOlder("facility", facility(to))) return [];
-  const { countries } = await facility(to).covenants();
+  const { contracts } = holder;
+  if (await isOlder("facility", contracts.facility(to))) return [];
+  const countries = [...(await contracts.facility(to).covenants()).countries].map(countryText);
   const stops: Stop[] = [];
-  for (const lotId of countries.length === 0 ? [] : await lotsOf(holder, from))
-    if (!countries.includes(await registry.country(lotId)))
-      stops.push({
-        loss: "breach",
-        en: `Lot ${lotId} is in a country that ${to} forbids, so its cash would be trapped.`,
-      });
+  for (const lotId of await lotsOf(holder, from)) {
+    const obstacles = await siteObstacles(contracts, lotId, null, { countries, minCoverageBps: 0n }, () =>
+      Promise.resolve(undefined),
+    );
+    const en = `Lot ${lotId} is in a country that ${to} or its lease forbids, so the cash would be trapped.`;
+    if (obstacles.some(({ code }) => code === "OtherCountry")) stops.push({ loss: "breach", en });
+  }
   return stops;
 }
 

@@ -213,8 +213,7 @@ describe("The ways to create a facility", function () {
     writeDeal({ ...small, start: "2026-01-31" });
     expect(await refuse(admin, check(lotId))).to.contain("start is 2026-02-01 on the chain");
     writeDeal({ ...small, start: "2026-03-10", termMonths: 35 });
-    expect(await refuse(admin, check(lotId))).to.contain("add --accept-kept-rent");
-    await run(admin, `${check(lotId)} --accept-kept-rent`);
+    await run(admin, check(lotId));
 
     writeDeal(small);
     expect(await refuse(admin, check([lotId, otherId]))).to.contain(`Lot ${otherId} is not in the deal file`);

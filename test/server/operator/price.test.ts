@@ -255,7 +255,7 @@ describe("the price of financing", () => {
     } finally {
       await program.stop();
     }
-    const said = await run("pledge", SHORT, inDollars, "--dry-run", "--accept-others-deal");
+    const said = await run("pledge", SHORT, inDollars, "--dry-run --accept-others-deal");
     for (const words of ["Effective yearly rate", "not within the lease", "nothing comes back", "the lot can be sold"])
       expect(said).to.contain(words);
   });
