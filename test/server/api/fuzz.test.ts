@@ -3,6 +3,7 @@ import { connect, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
+import { gunzipSync } from "node:zlib";
 import { expect } from "chai";
 import { Wallet } from "ethers";
 import fc from "fast-check";
@@ -94,7 +95,9 @@ describe("whatever is asked of the API", () => {
           const remoteAddress = `10.${(clientCount >> 16) & 255}.${(clientCount >> 8) & 255}.${clientCount & 255}`;
           const headers = clientCount % 2 === 0 ? { cookie, ...request.headers } : request.headers;
           const answer = await app.inject({ ...request, headers, remoteAddress } as never);
-          const { statusCode, body } = answer;
+          const { statusCode, rawPayload } = answer;
+          const isPacked = answer.headers["content-encoding"] === "gzip" && rawPayload.length > 0;
+          const body = isPacked ? gunzipSync(rawPayload).toString() : answer.body;
           const said = `${statusCode} ${body.slice(0, 300)}`;
           seen.set(operation.operationId, (seen.get(operation.operationId) ?? new Set()).add(statusCode));
           if (statusCode >= 500 && !body.includes(BUSY)) throw new Error(`a failure: ${said}`);
