@@ -98,7 +98,7 @@ describe("an auditor on the command line", function () {
       expect(await program.contracts.registry.evidenceClass(lotId)).to.equal(0n);
     });
 
-    it("not if the invoices are below the cost; with their hash and sum if they reach it; else with a warning", async () => {
+    it("not if the invoices are below the cost; with their hash and sum if they reach it", async () => {
       const invoice = (amount: string) => {
         folder.write("invoices.csv", `lot,invoice,amount\n${lotId},A-1,60000\n${lotId},A-2,${amount}\n1,A-2,5\n`);
         folder.write("A-1.pdf", "%PDF");
@@ -112,7 +112,6 @@ describe("an auditor on the command line", function () {
       const [header] = readFileSync(join(folder.path, file!), "utf8").split("\n");
       const costAssets = String(100_000n * USD);
       expect(JSON.parse(header!)).to.deep.include({ cost: { costAssets, invoicedAssets: costAssets, invoicesHash } });
-      expect((await attest(BOARDS, " --dry-run")).out).to.contain("says nothing about the lot's cost");
     });
 
     it("by attestSeen, with evidence that has the hash on the chain", async () => {

@@ -146,7 +146,10 @@ describe("An order that is financed as a series of facilities", function () {
       const schedule = own.map((amount, index) => amount + (own[index + LATE_MONTH] ?? 0));
       const principal = String(schedule.reduce((one, other) => one + other));
       const lot = file.lots[0]!;
-      const lots = [{ ...lot, name: "First", lease: { ...lot.lease, months: 36 - LATE_MONTH } }, lot];
+      const lots = [
+        { ...lot, name: "First", ageMonths: LATE_MONTH, lease: { ...lot.lease, months: 36 - LATE_MONTH } },
+        lot,
+      ];
       return { ...file, lots, classes: [{ principal, coupon: "9.5%", schedule: schedule.map(String) }] };
     }
 

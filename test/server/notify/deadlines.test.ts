@@ -273,10 +273,13 @@ describe("deadlines: on a chain", () => {
     const { admin } = world.cast;
     const { telemetry } = program.contracts;
     await goTo(await telemetry.configExpiresAt(), -10);
-    for (const subject of ["OracleSetExpiring", "CurveExpiring"] as const) {
-      await goTo((await listed(`kind=${subject}`))[0]!.dueAt, -10);
-      await obey(admin, await toldOnce(admin, subject));
-      expect(await told(admin, subject)).to.deep.equal([]);
-    }
+    await obey(admin, await toldOnce(admin, "OracleSetExpiring"));
+    expect(await told(admin, "OracleSetExpiring")).to.deep.equal([]);
+    await goTo((await listed("kind=CurveExpiring"))[0]!.dueAt, -10);
+    const notice = await toldOnce(admin, "CurveExpiring");
+    // Nobody has published this world's index for a year.
+    await rejects(obey(admin, notice), /--ignore-index to keep the present ones. \(Staff_IndexStopped\)/);
+    await run(admin, [...notice.command!, "--ignore-index"]);
+    expect(await told(admin, "CurveExpiring")).to.deep.equal([]);
   });
 });
