@@ -10,7 +10,7 @@ import { approvalSteps, isApproval, unitOf } from "../actions/stablecoin/wallet.
 import { answerOrRefusal, contractsAt, explainRevert } from "../protocol/contracts.ts";
 import { vaultsOf } from "../protocol/currencies.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
-import { isAccepted, nameFlag, type Accepting, type Stop } from "../protocol/losses.ts";
+import { describeUnaccepted, type Accepting, type Stop } from "../protocol/losses.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { waitText, type Wait } from "../protocol/waits.ts";
 import type { Unit } from "../wording/refusals/telling.ts";
@@ -121,10 +121,9 @@ export async function attempt(
 
 /** Whether a step would bring a loss that was not accepted. That is noted, and the verb goes on with its other steps. */
 export function isStopped({ accepting = {}, note }: Exit, text: string, stops: readonly Stop[]): boolean {
-  const open = stops.filter(({ loss }) => !isAccepted(accepting, loss));
-  const flags = [...new Set(open.map(({ loss }) => nameFlag(loss)))].join(" ");
-  if (open.length > 0) note(`${open.map(({ en }) => en).join(" ")} To ${text} anyway, add ${flags}`);
-  return open.length > 0;
+  const { losses, flags } = describeUnaccepted(accepting, stops);
+  if (flags !== "") note(`${losses} To ${text} anyway, add ${flags}`);
+  return flags !== "";
 }
 
 /** Offers due calls as steps. The refusal of a call that is usually not due is not noted. */

@@ -23,7 +23,7 @@ export const LOSSES = {
   unusedAddress: "the receiver's address has never been used on this chain",
   brokenLease: "the lot's lease ends, or loses its GPUs",
   uncheckedLot: "the lot is frozen or has no attestation",
-  othersDeal: "your hardware is sold or pledged for money that goes to another account",
+  othersDeal: "your hardware is sold or pledged to another account, which no contract makes pay you",
   otherIndex: "the rent follows another index than the deployment's",
   keptRent: "rent that the investors count on can go to the seller",
   unfrozenWallet: "the lost wallet is not frozen, so anyone can send its money to it",
@@ -52,12 +52,18 @@ export function isAccepted(options: Accepting, loss: Loss): boolean {
   return options[`accept${loss[0]!.toUpperCase()}${loss.slice(1)}` as keyof Accepting] === true;
 }
 
-/** Refuses unless each loss is accepted. One refusal names them all, so that nobody finds them one run at a time. */
-export function demandAccepted(options: Accepting, stops: readonly Stop[]): void {
+/** All losses that are not accepted, with their flags, so that nobody finds them one run at a time. Empty if there is none. */
+export function describeUnaccepted(options: Accepting, stops: readonly Stop[]) {
   const open = stops.filter(({ loss }) => !isAccepted(options, loss));
-  if (open.length === 0) return;
-  const losses = [...new Set(open.map(({ en }) => en))].join(" ");
-  const flags = [...new Set(open.map(({ loss }) => nameFlag(loss)))].join(" ");
+  return {
+    losses: [...new Set(open.map(({ en }) => en))].join(" "),
+    flags: [...new Set(open.map(({ loss }) => nameFlag(loss)))].join(" "),
+  };
+}
+
+export function demandAccepted(options: Accepting, stops: readonly Stop[]): void {
+  const { losses, flags } = describeUnaccepted(options, stops);
+  if (flags === "") return;
   if (flags === "--accept-price")
     throw new Refusal("Invest_FarPrice", {
       en: `${losses} Nothing was signed or sent. If you mean this price, add --accept-price.`,

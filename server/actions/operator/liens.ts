@@ -3,6 +3,7 @@ import { ZeroAddress } from "ethers";
 import { demand } from "../../protocol/refusal.ts";
 import { demandNewBusiness } from "../../protocol/released.ts";
 import { defineAction, stepOf, type ActionContext, type Plan } from "../action.ts";
+import { stopping } from "../risks.ts";
 import { lienOf } from "./lenders.ts";
 import { lotField } from "./lots.ts";
 
@@ -36,7 +37,7 @@ export async function planLienOffer(context: ActionContext, lotId: bigint, holde
   return {
     steps: lien === holder ? [] : [await stepOf(WORDS.offer, call())],
     effects: [{ label: WORDS.offeredTo, before: lien ?? WORDS.nobody, after: holder }],
-    warnings: [WORDS.powerWarning],
+    warnings: [lien === holder ? WORDS.powerWarning : stopping("othersDeal", WORDS.powerWarning)],
     preview: { lotId, holder, pledged: lien === holder },
     outcome: () => ({ pledged: true }),
   };

@@ -40,15 +40,14 @@ export function offerWarnings(advance: Advance, operator: string, amount: (asset
   return [sale, FOR_GOOD];
 }
 
-/** No contract makes a sponsor pass on what it draws, so an operator's consent to another's deal stops. */
-export function stopOthersDeal(sponsor: string, operator: string): Warning[] {
-  if (BigInt(sponsor) === BigInt(operator)) return [];
-  return [
-    stopping("othersDeal", {
-      en: `The facility pays its sponsor ${sponsor}, and the sponsor pays you. No contract enforces that, so agree on it first.`,
-      ja: `案件はスポンサー${sponsor}に支払い、その資金はスポンサーから受け取ります。コントラクトはこれを強制しないため、事前に合意してください。`,
-    }),
-  ];
+/** An operator's consent to another's deal stops. The refusal has `losses` too, because it is all that a script prints. */
+export function stopOthersDeal(sponsor: string, operator: string, losses: readonly Text[]): readonly Warning[] {
+  if (BigInt(sponsor) === BigInt(operator)) return losses;
+  const trust = {
+    en: `No contract makes the sponsor ${sponsor} pass on what it draws, so agree on your payment first.`,
+    ja: `スポンサー${sponsor}が引き出した資金を渡すことをコントラクトは強制しないため、支払いについて事前に合意してください。`,
+  };
+  return [...losses, trust].map((text) => stopping("othersDeal", text));
 }
 
 type Successor = Pick<Lender, "address"> & Partial<Lender>;
@@ -61,24 +60,23 @@ export async function successorWarnings(
   context: ActionContext,
   from: string,
   { address, advanceBps = BPS, initialReserveAssets = 0n }: Successor,
-): Promise<Warning[]> {
+): Promise<readonly Warning[]> {
   const { contracts, account } = context;
   const successor = contracts.facility(address);
   const [old, next] = await Promise.all([ownershipOf(contracts.facility(from)), ownershipOf(successor)]);
   const sponsor = await successor.sponsor();
-  const stops = stopOthersDeal(sponsor, account);
-  if (next.ownership !== "purchase") return [...borrowerWarnings(next.borrower, account), ...stops];
+  if (next.ownership !== "purchase") return stopOthersDeal(sponsor, account, borrowerWarnings(next.borrower, account));
   if (old.ownership === "purchase") return [FOR_GOOD];
   let mostAssets = 0n;
   for (const lotId of await lotsOf(context, from))
     if ((await contracts.registry.lot(lotId)).operator.toLowerCase() === account.toLowerCase())
       mostAssets += (await limitOf(contracts, { address, advanceBps, isOlder: false }, lotId)).limitAssets;
-  if (mostAssets === 0n) return [FOR_GOOD, ...stops];
+  if (mostAssets === 0n) return stopOthersDeal(sponsor, account, [FOR_GOOD]);
   const { amount } = formatterOf(await namedUnitOf(context, await successor.asset()));
   const most = amount(min(mostAssets, await budgetAssetsOf(context, address, initialReserveAssets)));
   const sale = {
     en: `The successor is a purchase, so you are SELLING your hardware, for at most ${most}. That money pays the holders of the present facility, and any rest goes to the sponsor ${sponsor}.`,
     ja: `借り換え先は買取型のため、これはハードウェアの売却です。代金は最大${most}で、現在の案件の保有者に支払われ、残額はスポンサー${sponsor}が受け取ります。`,
   };
-  return [sale, FOR_GOOD, ...stops];
+  return stopOthersDeal(sponsor, account, [sale, FOR_GOOD]);
 }

@@ -91,11 +91,11 @@ describe("a lender without a facility", function () {
 
   it("takes a lien once the operator has offered it", async () => {
     const { operator } = world.cast;
-    expect(await run(bank, "operator take-lien --lot 2", 1)).to.include("not offered");
     expect(await run(operator, `operator pledge --lot 2 --facility ${bank.address}`, 1)).to.include("--holder");
-    expect(await run(operator, `operator pledge --lot 2 --holder ${bank.address.toLowerCase()}`)).to.include(
-      "only it can release",
-    );
+    const pledge = `operator pledge --lot 2 --holder ${bank.address.toLowerCase()}`;
+    expect(await run(operator, pledge, 1)).to.match(/can transfer the lot to anyone.* add --accept-others-deal/);
+    expect(await run(bank, "operator take-lien --lot 2", 1)).to.include("not offered");
+    await run(operator, `${pledge} --accept-others-deal`);
     for (let count = 0; count < 2; count++) await run(bank, "operator take-lien --lot 2");
     expect(await program.contracts.registry.lienHolder(2n)).to.equal(bank.address);
   });
