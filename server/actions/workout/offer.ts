@@ -8,12 +8,13 @@ import type { AgentCall } from "../../protocol/scheduledCalls.ts";
 import { hintedEvents } from "../../protocol/searches.ts";
 import { formatAssets } from "../../protocol/units.ts";
 import { defineAction, type ActionContext, type Effect } from "../action.ts";
+import { isWellLet } from "../due/wellLet.ts";
 import { optional, textField } from "../fields.ts";
 import { figureText, sentence, time } from "../figures.ts";
 import { exact, finalEffect, inCents, namedUnitOf, typedAssets } from "../operator/amounts.ts";
 import { lotField } from "../operator/lots.ts";
 import { leading } from "../ranks.ts";
-import { asking, type Warning } from "../risks.ts";
+import { asking, stopping, type Warning } from "../risks.ts";
 import { readBookAssets, readListedRentAssets } from "./lotWorth.ts";
 import { previewProceeds } from "./proceeds.ts";
 import {
@@ -111,9 +112,11 @@ export const OFFERING: AgentVerb<Offer> = {
     const isHold = call.floorAssets === HOLD_ASSETS;
     const isCheap = call.floorAssets < priceAssets && (bookAssets === null || floorAssets < bookAssets + rentAssets);
     const { effects, tranches } = await previewProceeds(context, address, floorAssets, unit);
-    const isEarly =
-      FACILITY_STATES[Number(await facility.state())] !== "Enforcement" &&
-      tranches.slice(0, -1).some(({ claimAssets }) => claimAssets > 0n);
+    const isEnforced = FACILITY_STATES[Number(await facility.state())] === "Enforcement";
+    const isEarly = !isEnforced && tranches.slice(0, -1).some(({ claimAssets }) => claimAssets > 0n);
+    // An auction that runs endangers the lease already, and the agent must be free to hold its price.
+    const isLet = !isEnforced && !isRunning && (await isWellLet({ contracts, facility, address, nowAt }, lotId));
+    const unlisted = await warnOfUnlisted(context, address, lotId);
     const endsAt = (waitsUntilAt ?? nowAt) + durationSec;
     const figures: Effect[] = [
       leading({ label: isRunning ? WORDS.price : WORDS.top, after: inCents(priceAssets, unit) }),
@@ -128,7 +131,7 @@ export const OFFERING: AgentVerb<Offer> = {
       warnings: [
         WORDS.final,
         ...(isCheap ? asking(WORDS.cheap) : []),
-        ...(await warnOfUnlisted(context, address, lotId)),
+        ...(isLet ? unlisted.map((text) => stopping("brokenLease", text)) : unlisted),
         ...(wait?.warnings ?? []),
         isEarly ? WORDS.lapses(endsAt) : WORDS.ends(endsAt),
       ],
@@ -194,6 +197,7 @@ export const offerLot = defineAction({
     }),
     endStandstill: END_STANDSTILL,
   },
+  losses: ["brokenLease"],
   async plan(context, { lot: lotId, floor, endStandstill }) {
     const { registry, facilities, facility } = context.contracts;
     demandAgentPowers(context, WORDS.older);

@@ -8,6 +8,7 @@ import { openHolder, type Exit } from "../../../server/exit/steps.ts";
 import { appraise } from "../../../server/exit/upkeep.ts";
 import { windUp } from "../../../server/exit/windUp.ts";
 import { answerOrRefusal, contractsAt, send } from "../../../server/protocol/contracts.ts";
+import { AGENT_ROLE_ID, ENFORCER_ROLE_ID } from "../../../server/protocol/roles.ts";
 import { headAt } from "../../../world/blockTime.ts";
 import { FREE, hour, MODEL, RENT, USD, type MarketStage } from "../../worlds/market.ts";
 import { DAY, HOUR, startWorkout, type WorkoutStage } from "./workoutStage.ts";
@@ -44,7 +45,7 @@ describe("a deal in trouble", () => {
     await w.create("purchase");
     await w.fund();
     await w.run(s.cast.operator, "operator pledge --lot 3 --withdraw");
-    expect(await w.run(s.cast.operator, "operator pledge --lot 3", 1)).to.include("add --accept-others-deal");
+    expect(await w.run(s.cast.operator, "operator pledge --lot 3", 1)).to.match(/SELLING.* add --accept-others-deal/);
     const said = await w.run(s.cast.operator, "operator pledge --lot 3 --accept-others-deal");
     expect(said).to.include("SELLING").and.include("at most 150,000.00").and.include(s.cast.sponsor.address);
     expect(said).to.match(new RegExp(`Offered to\\W+facility .+, ${await s.contracts.registry.lienOfferedTo(3)}`));
@@ -139,7 +140,15 @@ describe("a deal in trouble", () => {
     await w.run(admin, "workout standstill --days 1");
     expect((await turn(hour(97))).verbs).not.to.include("startAuction");
     expect(await w.facility().owedAssets(0)).to.equal(0n);
-    expect((await turn(hour(121))).verbs).to.include("startAuction");
+    await send(s.as(admin).authority.grantRole(AGENT_ROLE_ID, s.alice, 0));
+    await send(s.as(admin).authority.grantRole(ENFORCER_ROLE_ID, s.alice, 7 * DAY));
+    const unoffered = await s.mark();
+    await w.open(w.made.address, RENT);
+    await s.reach(hour(97) + 5 * DAY);
+    expect(await w.run(s.alice, "workout offer --lot 3", 1)).to.match(/can end lease 3.* add --accept-broken-lease/);
+    await w.run(s.alice, "workout offer --lot 3 --accept-broken-lease --dry-run");
+    await unoffered();
+    expect((await w.keeper()(hour(121))).verbs).to.include("startAuction");
 
     const endedAt = hour(122) + 30 * DAY;
     const back = await s.mark();
@@ -150,6 +159,7 @@ describe("a deal in trouble", () => {
     );
     const accepted = await w.run(s.alice, `exit wind-up --facility ${w.made.address} --yes --accept-broken-lease`, 1);
     expect(accepted).to.include("start the auction of lot 3").and.not.include("--accept-broken-lease");
+    await w.run(s.alice, "workout offer --lot 3 --dry-run"); // holds the price of the auction that runs
     await back();
     await w.open(w.made.address, RENT / 10n);
     expect((await w.keeper()(endedAt)).verbs).to.include("startAuction");
