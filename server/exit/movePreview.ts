@@ -15,47 +15,50 @@ import { coverLimitText, coverText, percentExactText, percentUpText } from "../w
 import { dateText } from "./reasons.ts";
 import { timeOf, type Holder } from "./steps.ts";
 
-// What the signers of a move should read first. A projection stops nothing, and neither does a failure to make it.
+// What the signers of a move should read first. A failure to make a projection stops nothing.
 
 const BREACH = "Warning: the successor would break a covenant.";
 
-/** Says who gets the old facility's cash, and which covenants the successor would break. */
+/** Says who gets the old facility's cash, and which covenants the successor would break. A breach that lasts stops the move. */
 export async function previewMove(
   holder: Holder,
   from: string,
   to: string,
   priceAssets: bigint,
   drawAssets?: bigint,
-): Promise<string[]> {
+): Promise<{ texts: string[]; stops: Stop[] }> {
   const [movedIds, ownIds] = await Promise.all([lotsOf(holder, from), lotsOf(holder, to)]);
   const move = { from, to, movedIds, ownIds, drawAssets };
-  const warn = (subject: string, test: typeof testRatios) =>
-    test(holder, move).catch(() => [
-      `Warning: the successor's covenants on ${subject} could not be checked. Check them yourself.`,
-    ]);
+  const cash = await describeCash(holder, from, priceAssets);
   // A facility from before 0.3.0 tests its covenants by other rules.
-  const isChecked = !(await isOlder("facility", holder.contracts.facility(to)));
-  return [
-    await describeCash(holder, from, priceAssets),
-    ...(isChecked ? await warn("countries and reporting", testLots) : []),
-    ...(isChecked ? await warn("loan to value and debt service cover", testRatios) : []),
+  if (await isOlder("facility", holder.contracts.facility(to))) return { texts: [cash], stops: [] };
+  const warnOfUnchecked = (subject: string) => [
+    `Warning: the successor's covenants on ${subject} could not be checked. Check them yourself.`,
   ];
+  const ofLots = await testLots(holder, move).catch(() => warnOfUnchecked("countries and reporting"));
+  const ratios = await testRatios(holder, move).catch(() => ({
+    warnings: warnOfUnchecked("loan to value and debt service cover"),
+    breaches: [],
+  }));
+  const breaches = [...(await findForbiddenLots(holder, move)), ...ratios.breaches];
+  return {
+    texts: [cash, ...ofLots, ...ratios.warnings, ...ratios.breaches.map((text) => `${BREACH} ${text}`)],
+    stops: breaches.map((text) => ({ loss: "breach", en: `The successor would break a covenant. ${text}` })),
+  };
 }
 
-/** The lots in a country that the successor or their lease forbids. That breach is certain and lasts, so it stops the move. */
-export async function findForbiddenLots(holder: Holder, from: string, to: string): Promise<Stop[]> {
-  const { contracts } = holder;
-  if (await isOlder("facility", contracts.facility(to))) return [];
+/** The lots in a country that the successor or their lease forbids. */
+async function findForbiddenLots({ contracts }: Holder, { to, movedIds }: Move): Promise<string[]> {
   const countries = [...(await contracts.facility(to).covenants()).countries].map(countryText);
-  const stops: Stop[] = [];
-  for (const lotId of await lotsOf(holder, from)) {
+  const found: string[] = [];
+  for (const lotId of movedIds) {
     const obstacles = await siteObstacles(contracts, lotId, null, { countries, minCoverageBps: 0n }, () =>
       Promise.resolve(undefined),
     );
-    const en = `Lot ${lotId} is in a country that ${to} or its lease forbids, so the cash would be trapped.`;
-    if (obstacles.some(({ code }) => code === "OtherCountry")) stops.push({ loss: "breach", en });
+    if (obstacles.some(({ code }) => code === "OtherCountry"))
+      found.push(`Lot ${lotId} is in a country that ${to} or its lease forbids, so the cash would be trapped.`);
   }
-  return stops;
+  return found;
 }
 
 /** Says what the close of a facility pays its equity, of its cash and of a price that is still to be paid. */
@@ -96,26 +99,28 @@ async function testLots(holder: Holder, { to, movedIds, ownIds }: Move): Promise
   return (await testPlaceAndReports(holder, [...movedIds, ...ownIds], terms, unit)).map(({ en }) => `${BREACH} ${en}`);
 }
 
-async function testRatios(holder: Holder, move: Move): Promise<string[]> {
+/** Income by the hour can still meet the cover, so that is only a warning. */
+async function testRatios(holder: Holder, move: Move): Promise<{ warnings: string[]; breaches: string[] }> {
   const [{ maxLtvBps, trapDscrBps }, { owedAssets, valueAssets, cover, isRentFixed, lackingAssets }] =
     await Promise.all([
       holder.contracts.facility(move.to).covenants(),
       projectSuccessor(holder.contracts, move, await timeOf(holder)),
     ]);
-  const warnings: string[] = [];
+  const [warnings, breaches]: [string[], string[]] = [[], []];
   if (lackingAssets > 0n)
     warnings.push(
       `Warning: the successor raises ${holder.amount(lackingAssets, move.to, "up")} too little for the price, a margin for interest and its whole reserve. Unless it starts with a smaller reserve, the move can fail; create a larger successor then.`,
     );
   if (maxLtvBps > 0n && owedAssets * BPS > maxLtvBps * valueAssets) {
     const ltvBps = ltvBpsOf(owedAssets, valueAssets);
-    warnings.push(
-      `${BREACH} Its collateral would count for about ${holder.amount(valueAssets, move.to)}${ltvBps === null ? "" : `, a loan to value of ${percentUpText(ltvBps)}`}, and it traps cash above ${percentExactText(maxLtvBps)}.`,
+    breaches.push(
+      `Its collateral would count for about ${holder.amount(valueAssets, move.to)}${ltvBps === null ? "" : `, a loan to value of ${percentUpText(ltvBps)}`}, and it traps cash above ${percentExactText(maxLtvBps)}.`,
     );
   }
-  if (cover !== undefined && cover.dscrBps < trapDscrBps)
-    warnings.push(
-      `${BREACH} With all fixed rent paid, its first test of debt service cover, on ${dateText(cover.dueAt)}, would find ${coverText(cover.dscrBps)}, and it traps cash below ${coverLimitText(trapDscrBps)}.${isRentFixed ? "" : " Income by the hour is not known yet, and can raise that."}`,
-    );
-  return warnings;
+  if (cover !== undefined && cover.dscrBps < trapDscrBps) {
+    const text = `With all fixed rent paid, its first test of debt service cover, on ${dateText(cover.dueAt)}, would find ${coverText(cover.dscrBps)}, and it traps cash below ${coverLimitText(trapDscrBps)}.`;
+    if (isRentFixed) breaches.push(text);
+    else warnings.push(`${BREACH} ${text} Income by the hour is not known yet, and can raise that.`);
+  }
+  return { warnings, breaches };
 }

@@ -56,6 +56,16 @@ for (const isOlder of [false, true])
       return { next, text };
     }
 
+    /** A move that is stopped for a breach, and then accepted. */
+    async function moveInBreach(old: Made, file: object) {
+      const next = await w.raise(file, lotIds);
+      expect((await move(old, next)).text).to.match(/traps cash .* anyway, add --accept-breach/);
+      expect(await stateOf(next)).to.equal("Raising");
+      const { code, text } = await move(old, next, " --accept-breach");
+      expect(code, text).to.equal(0);
+      return { next, text };
+    }
+
     it("runs on that code", () => {
       expect(isOlderSystem(w.addresses)).to.equal(isOlder);
     });
@@ -196,7 +206,7 @@ for (const isOlder of [false, true])
             minDscr: "1.1x",
             covenants: { ...FREE, maxLtvBps: 4_000 },
           });
-          const { next, text } = await moveTo(old, file);
+          const { next, text } = await moveInBreach(old, file);
           expect(breachesIn(text), text).to.have.length(1);
           await w.turn();
           expect(await stateOf(next)).to.equal("CashTrap");
@@ -208,7 +218,7 @@ for (const isOlder of [false, true])
       it("of the debt service cover that the first test then finds", async () => {
         const old = await breach(LOAN, 6);
         const classes = [{ ...TRANCHE, principal: "5,950,000", coupon: "12%" }];
-        const { next, text } = await moveTo(old, await successorOf(6, 0, { termMonths: 22, classes }));
+        const { next, text } = await moveInBreach(old, await successorOf(6, 0, { termMonths: 22, classes }));
         expect(breachesIn(text), text).to.have.length(1);
         await w.months(lotIds, 6, 9);
         await w.turnAt(later(w.startAt, 9) + 15 * DAY);
