@@ -3,8 +3,10 @@ import { id, ZeroAddress } from "ethers";
 import type { Page } from "playwright-core";
 
 import { scaledMs } from "../../server/base/timeLimit.ts";
+import { contractsAt, send } from "../../server/protocol/contracts.ts";
 import { DAY_SEC } from "../../server/protocol/seconds.ts";
 import { headAt } from "../../world/blockTime.ts";
+import { fund } from "../../world/seed.ts";
 import { loanLife } from "../worlds/loanLife.ts";
 import { act, figureOf, leaseNewLot, numberOf, press } from "./borrowing.ts";
 import { lookAt } from "./looking.ts";
@@ -93,6 +95,12 @@ describe("an operator's own loan", function () {
     await page.reload();
     visitor = await tryAs(first, "operator");
     lotId = await leaseNewLot(stage, visitor, "14000", { model: "H200", cost: "280000" });
+    // The simulated lessee would prepay a month after the offer, and rent that comes sooner changes the all-in rate.
+    const { provider, world } = stage.job;
+    const [{ addresses }, { saver }, rentAssets] = [world.deployment, world.cast, 14_000_000_000n];
+    await fund({ provider, addresses }, saver, addresses.leases, rentAssets);
+    const { leases } = contractsAt(addresses, saver.connect(provider));
+    await send(leases.prepay(await leases.leaseOf(lotId), rentAssets));
   });
   after(() => visitor.context.close());
 
