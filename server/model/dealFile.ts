@@ -59,6 +59,11 @@ export function dollarCostOf({ currency }: Pick<Deal, "currency">, lot: { cost: 
   return ceilDiv(assetsOf(lot.cost) * WAD, parseAssets(currency?.perDollar ?? "1", 18));
 }
 
+/** By lot: the months of age that the file states. Ask before the deal's assumptions are removed. */
+export function listLotAges({ lots }: Deal): number[] {
+  return lots.map(({ ageMonths = 0 }) => ageMonths);
+}
+
 /** The take-or-pay rent of a lease's month, counted from 0, in base units of the token. */
 export function rentOf(deal: Pick<Deal, "currency">, lease: DealLease, monthIndex: number): bigint {
   const step = lease.steps?.findLast(({ fromMonth }) => fromMonth <= monthIndex);
@@ -68,6 +73,11 @@ export function rentOf(deal: Pick<Deal, "currency">, lease: DealLease, monthInde
 /** The months that a lessee cannot leave. */
 export function countFirmMonths({ exit, months }: DealLease): number {
   return exit?.firmMonths ?? months;
+}
+
+/** Whether a lessee can leave before its lease's last month is over. */
+export function hasLooseMonths(lease: DealLease): boolean {
+  return countFirmMonths(lease) < lease.months;
 }
 
 /** The part of a month's rent that no credit can take away. */

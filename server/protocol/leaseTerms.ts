@@ -210,6 +210,28 @@ function isPaymentSound({ pricing, periodCount, payment }: LeaseTermsJson): bool
   return isTimely && lateFeeBps <= Number(BPS) && (isPrepaid || prepaidMonthCount === 0);
 }
 
+/**
+ * The exit clause of a lease whose whole term is firm, for a deal file and a draft alike. An option can be used only after
+ * the firm months, so it cuts off the last one, and `lastRentAssets` is added to its price.
+ */
+export function makeFirmExit(lease: {
+  periodCount: number;
+  renewalPeriodCount: number;
+  purchaseAssets: bigint;
+  lastRentAssets: bigint;
+}) {
+  const hasOption = lease.purchaseAssets > 0n;
+  const cutAssets = hasOption ? lease.lastRentAssets : 0n;
+  return {
+    minPeriodCount: Math.max(0, lease.periodCount - Number(hasOption)),
+    // A notice of any length could be timed to end an hour into that month, or into a renewal.
+    noticeSec: cutAssets > 0n || lease.renewalPeriodCount > 0 ? NO_NOTICE_SEC : 0,
+    // Values ignore the notice. With this fee they count the last rent as firm.
+    terminationFeeAssets: String(cutAssets),
+    purchaseAssets: String(lease.purchaseAssets + cutAssets),
+  };
+}
+
 function isExitSound({ periodCount, exit }: LeaseTermsJson): boolean {
   const { noticeSec, renewalPeriodCount, renewalRentBps } = exit;
   const isBounded =

@@ -1,5 +1,6 @@
-import { NO_NOTICE_SEC } from "../protocol/leaseTerms.ts";
+import { makeFirmExit } from "../protocol/leaseTerms.ts";
 import type { LeaseTermsJson } from "../protocol/leasing/drafts.ts";
+import { steppedRent } from "../protocol/leasing/rentSteps.ts";
 import { DAY_SEC } from "../protocol/seconds.ts";
 import { countryCodesOf } from "./countries.ts";
 import type { Fault } from "./typed.ts";
@@ -163,22 +164,16 @@ export function termsFromFields(
   if (!/^0x[0-9a-f]{64}$/.test(documentHash)) refuse("documentHash", "hash");
   const renewalPeriodCount = whole("renewalMonths");
   const [periodCount, purchaseAssets] = [whole("months"), assets("purchase")];
-  const hasOption = purchaseAssets !== "0";
-  const leaving =
-    fields.minMonths.trim() === ""
-      ? {
-          // An option can be used only after the firm months. Nobody may give notice in the months after those.
-          minPeriodCount: Math.max(0, periodCount - Number(hasOption)),
-          noticeSec: hasOption || renewalPeriodCount > 0 ? NO_NOTICE_SEC : 0,
-          terminationFeeAssets: "0",
-        }
-      : {
-          minPeriodCount: whole("minMonths"),
-          noticeSec: whole("noticeDays", DAY_SEC),
-          terminationFeeAssets: assets("terminationFee"),
-        };
+  const written = fields.minMonths.trim() !== "" && {
+    minPeriodCount: whole("minMonths"),
+    noticeSec: whole("noticeDays", DAY_SEC),
+    terminationFeeAssets: assets("terminationFee"),
+    purchaseAssets,
+  };
   const rentSteps = rentStepsIn(fields.rentSteps);
   if (rentSteps === null) refuse("rentSteps", "steps");
+  const baseRentAssets = fields.pricing === "TakeOrPay" ? assets("baseRent") : "0";
+  const lastRentAssets = steppedRent(BigInt(baseRentAssets), rentSteps ?? undefined, periodCount - 1);
   const terms: LeaseTermsJson = {
     lotId: fields.lotId,
     lessee: lessee.value ?? NOBODY,
@@ -187,7 +182,7 @@ export function termsFromFields(
     pricing: fields.pricing,
     startAt: String(start.value ?? 0),
     periodCount,
-    baseRentAssets: fields.pricing === "TakeOrPay" ? assets("baseRent") : "0",
+    baseRentAssets,
     gpuHourRateAssets: fields.pricing === "Metered" ? assets("gpuHourRate") : "0",
     index: {
       source: isLinked ? place.indexSource : NOBODY,
@@ -210,10 +205,10 @@ export function termsFromFields(
       depositAssets: assets("deposit"),
     },
     exit: {
-      ...leaving,
+      ...makeFirmExit({ periodCount, renewalPeriodCount, purchaseAssets: BigInt(purchaseAssets), lastRentAssets }),
+      ...written,
       renewalPeriodCount,
       renewalRentBps: renewalPeriodCount > 0 ? bps("renewalRent") : 0,
-      purchaseAssets,
     },
     tripleNet: fields.isTripleNet,
     relatedParty: fields.isRelated,

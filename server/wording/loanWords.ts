@@ -33,7 +33,7 @@ const en = {
   terms: "Terms and assumptions",
   inTheWay: "Resolve first",
   size: (byCover: string, byValue: string, cover: string, ltv: string, book: string) =>
-    `The rent after operating costs carries a loan of ${byCover}, and the lot's value one of ${byValue}. This loan has a debt service cover of ${cover} on its weakest date, and is ${ltv} of the book value of ${book}.`,
+    `The rent after operating costs carries a loan of ${byCover}, and the lot's value one of ${byValue}. If the lessee stays, this loan has a debt service cover of ${cover} on its weakest date. It is ${ltv} of the book value of ${book}.`,
   closing: (day: string, interest: string) =>
     `The raise ends and you draw on ${day}. Each day earlier adds about ${interest} of interest to the first payment. From the draw on, all rent goes through the facility.`,
   window: (earlyDays: number, last: string) =>
@@ -50,7 +50,7 @@ const en = {
   covenants: (cover: string, ltv: string, coverage: string) =>
     `You get only the operating costs while the cover is below ${cover}, the debt is above ${ltv} of the value after haircuts, under ${coverage} of the GPUs report, or the lot is in another country. A falling rent index or a lapsed attestation lowers that value. If a breach lasts, all spare rent can go to repay the loan. If the loan is not paid, the lot can be sold.`,
   mayLeave: (day: string) =>
-    `The lessee may leave from ${day}. You then have to lease the lot again or pay the loan off.`,
+    `The lessee may leave from ${day}. You then have to lease the lot again or pay the loan off. The credit report counts the later months as sales by the hour, so its cover can be much lower.`,
   mayRenew: "If the lessee renews, the lien lasts until the renewed lease ends or you pay the loan off.",
   mayBuy: (price: string, day: string) =>
     `The lessee may buy the lot for ${price} from ${day}. The rent then ends, and the price repays the loan first.`,
@@ -93,7 +93,7 @@ const ja: typeof en = {
   terms: "条件と前提",
   inTheWay: "先に解消が必要な事項",
   size: (byCover, byValue, cover, ltv, book) =>
-    `借入の上限は、運営報酬控除後の賃料からは${byCover}、ロットの価値からは${byValue}です。この融資のDSCR（元利金カバー率）は最も低い分配日で${cover}、簿価${book}に対する比率は${ltv}です。`,
+    `借入の上限は、運営報酬控除後の賃料からは${byCover}、ロットの価値からは${byValue}です。リース先が解約しない場合、この融資のDSCR（元利金カバー率）は最も低い分配日で${cover}です。簿価${book}に対する比率は${ltv}です。`,
   closing: (day, interest) =>
     `${day}に募集を終了して引き出す前提です。1日早めるごとに、初回の利息が約${interest}増えます。引き出し後の賃料はすべて案件を経由します。`,
   window: (earlyDays, last) =>
@@ -110,7 +110,7 @@ const ja: typeof en = {
   covenants: (cover, ltv, coverage) =>
     `DSCRが${cover}未満、債務が掛目後の価値の${ltv}超、報告するGPUが${coverage}未満、またはロットが国外にある間は、運営報酬だけが支払われます。賃料指数の下落や証明の失効は価値を下げます。違反が続くと、余剰賃料はすべて返済に充てられることがあります。返済が滞ると、ロットは売却されることがあります。`,
   mayLeave: (day) =>
-    `リース先は${day}以降に解約できます。その場合は、別のリース先にリースするか完済する必要があります。`,
+    `リース先は${day}以降に解約できます。その場合は、別のリース先にリースするか完済する必要があります。審査報告書はそれ以降の月を時間貸しとして計算するため、DSCRが大幅に低くなることがあります。`,
   mayRenew: "リース先が更新した場合、担保権は更新後のリースの終了または期限前完済まで続きます。",
   mayBuy: (price, day) =>
     `リース先は${day}以降、ロットを${price}で購入できます。その場合は賃料が終了し、代金はまず返済に充てられます。`,

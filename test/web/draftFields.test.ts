@@ -1,4 +1,6 @@
 import { expect } from "chai";
+import { leaseTermsOf } from "../../server/model/deal/leases.ts";
+import { parseDeal } from "../../server/model/dealFile.ts";
 import { NO_NOTICE_SEC, termsFaults } from "../../server/protocol/leaseTerms.ts";
 import type { LeaseTermsJson } from "../../server/protocol/leasing/drafts.ts";
 import { USUAL, fieldOf, termsFromFields, type DraftFields } from "../../server/wording/draftFields.ts";
@@ -40,8 +42,28 @@ describe("portal: the form of a lease", () => {
     expect(exitOf({ renewalMonths: "12", renewalRent: "90" })).to.include({ noticeSec: NO_NOTICE_SEC });
   });
 
+  it("has the exit of a deal file's lease, with the last rent in the price of an option", () => {
+    const option = [{ purchase: "100000" }, { purchase: "100000" }] as const;
+    const renewal = [{ renewalMonths: "12", renewalRent: "90" }, { renewal: { months: 12, rent: "90%" } }] as const;
+    const steps = [{ rentSteps: "13:90" }, { steps: [{ fromMonth: 12, rentBps: 9_000 }] }] as const;
+    for (const clauses of [[], [option], [renewal], [option, renewal, steps]]) {
+      const merge = (side: 0 | 1) => Object.assign({}, ...clauses.map((both) => both[side])) as object;
+      const lots = [{ model: "H200", gpus: 8, country: "US", cost: "280000", lease: { rent: "14000", ...merge(1) } }];
+      const classes = [{ principal: "50000", coupon: "9%" }];
+      const file = { name: "own", ownership: "loan", start: "2026-02-15", termMonths: 36, lots, classes };
+      const deal = parseDeal("deal", file).content;
+      const filed = leaseTermsOf(deal, deal.leases[0]!, { ...place, lotId: 7n, lessee: LESSEE });
+      expect(made({ baseRent: "14000", ...merge(0) }).exit, JSON.stringify(clauses)).to.deep.equal(filed.exit);
+    }
+    expect(made({ baseRent: "14000", purchase: "100000", rentSteps: "13:90" }).exit).to.include({
+      purchaseAssets: "112600000000",
+      terminationFeeAssets: "12600000000",
+    });
+  });
+
   it("gives the lessee the exit that is written", () => {
-    const { exit } = made({ minMonths: "12", terminationFee: "7" });
+    const { exit } = made({ minMonths: "12", terminationFee: "7", purchase: "9" });
+    expect(exit.purchaseAssets).to.equal("9000000");
     expect(exit).to.include({ minPeriodCount: 12, noticeSec: 2_592_000, terminationFeeAssets: "7000000" });
   });
 

@@ -102,16 +102,16 @@ export function compareLease(
 /** The lease's month in which the file's begins, and the months from then on. */
 type Span = Parameters<typeof compareAmount>[2] & { readonly first: number; readonly months: number };
 
-/** The first month whose rent differs. A running lease's steps may not fit into a file, which then has its lowest rent. */
+/** The first month whose rent differs. A lease's steps may not fit into a file, which then has its lowest rent. */
 function compareRents(letting: Letting, filed: LeaseTermsJson, { first, months, ...scale }: Span): Difference[] {
   const rents = Array.from({ length: months }, (_, month) => rentAt(letting, first + month));
-  const isRunning = first > 0 && rents.some((assets) => assets !== rents[0]);
-  const compared = isRunning && filed.rentSteps === undefined ? [rents.reduce(min)] : rents;
+  const isStepped = rents.some((assets) => assets !== rents[0]);
+  const compared = isStepped && filed.rentSteps === undefined ? [rents.reduce(min)] : rents;
   const found = compared.flatMap((assets, month) => {
     const fileAssets = steppedRent(BigInt(filed.baseRentAssets), filed.rentSteps, month);
     const field = month === 0 ? "rent" : `rent[${month}]`;
     // A step is a whole number of basis points of the first rent.
-    const isNear = isRunning && assets > fileAssets && assets - fileAssets <= BigInt(filed.baseRentAssets) / BPS + 1n;
+    const isNear = isStepped && assets > fileAssets && assets - fileAssets <= BigInt(filed.baseRentAssets) / BPS + 1n;
     return isNear ? [] : compareAmount(field, [assets, fileAssets], scale);
   });
   return found.slice(0, 1);

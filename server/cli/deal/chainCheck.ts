@@ -1,3 +1,5 @@
+import { ZeroAddress } from "ethers";
+
 import { judgeCreation, listCreationStops } from "../../actions/sponsor/creationChecks.ts";
 import { tokenOfDeal } from "../../actions/sponsor/platform.ts";
 import { unitOf } from "../../actions/stablecoin/wallet.ts";
@@ -5,7 +7,7 @@ import { connectFirst } from "../../chain/provider.ts";
 import { withoutAssumptions } from "../../model/deal/assumptions.ts";
 import { creationOf } from "../../model/deal/creation.ts";
 import { raiseEndOf } from "../../model/deal/raiseEnd.ts";
-import type { Deal } from "../../model/dealFile.ts";
+import { listLotAges, type Deal } from "../../model/dealFile.ts";
 import { facilityTermsOf } from "../../model/dealTerms.ts";
 import { contractsAt } from "../../protocol/contracts.ts";
 import { isAccepted, nameFlag, type Accepting } from "../../protocol/losses.ts";
@@ -27,7 +29,7 @@ interface Flags extends PlaceOptions, Accepting {
   readonly asset?: string;
 }
 
-/** Reviews the creation that `rackbond facility` would send for a deal, with the lots' operator as its sponsor. */
+/** Reviews the creation that `rackbond facility` would send for a deal. Its sponsor is unknown; the lots' operator borrows. */
 export async function checkOnChain(written: Deal, flags: Flags): Promise<ChainCheck> {
   const skip = (why: string) => ({
     lotIds: [],
@@ -64,11 +66,12 @@ export async function checkOnChain(written: Deal, flags: Flags): Promise<ChainCh
       addresses,
       asset,
       assetDecimalCount: (await unitOf(chain, asset)).decimalCount,
-      sponsor: operator,
+      sponsor: ZeroAddress,
+      borrower: operator,
       raiseUntilAt: raiseEndOf(deal),
       listings,
     });
-    const ages = written.lots.map(({ ageMonths = 0 }) => ageMonths);
+    const ages = listLotAges(written);
     const refusals = (await judgeCreation(chain, data, { deal, ages })).map(({ code, facts }) => ({
       code,
       en: String(facts["en"]),

@@ -10,7 +10,7 @@ import { withoutAssumptions } from "../../model/deal/assumptions.ts";
 import { NEW_DEAL } from "../../model/deal/reading.ts";
 import { demandNoRefusal, judgeTerms } from "../../model/deal/refusals.ts";
 import { parseMarked } from "../../model/dealFigures.ts";
-import { parseDeal, type Deal } from "../../model/dealFile.ts";
+import { listLotAges, parseDeal, type Deal } from "../../model/dealFile.ts";
 import { MAX_DEAL_BYTES } from "../../protocol/files/json.ts";
 import { readDealJson } from "../deal/dealJson.ts";
 import { plainLines } from "../printer.ts";
@@ -25,7 +25,7 @@ export function readDealFile(file: string): Deal {
 }
 
 export function readLotAges(file: string): number[] {
-  return parsed(file).content.lots.map(({ ageMonths = 0 }) => ageMonths);
+  return listLotAges(parsed(file).content);
 }
 
 /** Reads a deal that is about to be signed, and prints its notes, because its author may not have run the check. */

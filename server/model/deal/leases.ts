@@ -1,7 +1,7 @@
 import { id, ZeroAddress, ZeroHash } from "ethers";
 
 import type { LeaseTermsJson } from "../../protocol/leasing/drafts.ts";
-import { NO_NOTICE_SEC } from "../../protocol/leaseTerms.ts";
+import { makeFirmExit } from "../../protocol/leaseTerms.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
 import { parseAssets } from "../../protocol/units.ts";
 import { amountOf, optionRentOf, type Deal, type DealLease } from "../dealFile.ts";
@@ -29,6 +29,8 @@ export function leaseTermsOf(deal: Deal, lease: DealLease, place: LeasePlace): L
   const unitsOf = (amount = "0") => String(parseAssets(amount, assetDecimalCount));
   const rentSteps = (lease.steps ?? []).map(({ fromMonth, rentBps }) => ({ fromPeriodIndex: fromMonth, rentBps }));
   const lastRentAssets = (optionRentOf(deal, lease) * BigInt(unitsOf("1"))) / amountOf(deal, "1");
+  const { months: renewalPeriodCount = 0, rentBps: renewalRentBps = 0 } = lease.renewal ?? {};
+  const purchaseAssets = BigInt(unitsOf(lease.purchase));
   return {
     lotId: String(place.lotId),
     lessee: place.lessee,
@@ -50,15 +52,9 @@ export function leaseTermsOf(deal: Deal, lease: DealLease, place: LeasePlace): L
       depositAssets: unitsOf(lease.deposit),
     },
     exit: {
-      // All months are firm, except the last of a lease with an option, which can be used only after the firm ones.
-      minPeriodCount: lease.months - (unitsOf(lease.purchase) === "0" ? 0 : 1),
-      // A notice of any length could be timed to end an hour into that month.
-      noticeSec: lastRentAssets === 0n ? 0 : NO_NOTICE_SEC,
-      renewalPeriodCount: lease.renewal?.months ?? 0,
-      renewalRentBps: lease.renewal?.rentBps ?? 0,
-      // Values ignore the notice. With this fee they count the last rent as firm.
-      terminationFeeAssets: String(lastRentAssets),
-      purchaseAssets: String(BigInt(unitsOf(lease.purchase)) + lastRentAssets),
+      ...makeFirmExit({ periodCount: lease.months, renewalPeriodCount, purchaseAssets, lastRentAssets }),
+      renewalPeriodCount,
+      renewalRentBps,
       ...(lease.exit && {
         minPeriodCount: lease.exit.firmMonths,
         noticeSec: lease.exit.noticeDays * DAY_SEC,

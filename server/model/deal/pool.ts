@@ -70,9 +70,8 @@ export function leasesOf(file: Written, termMonths: number, reading: Reading): D
       "termMonths",
       "months",
     ]);
-    const isEarly = lease.exit === undefined || lease.exit.firmMonths < months;
-    const rule = `must be below the lease's ${months} months; leave exit out if all are firm`;
-    reading.demand(isEarly, `${path}/exit/firmMonths`, rule, ["months", "termMonths"]);
+    const rule = `must be at most the lease's ${months} months`;
+    reading.demand((lease.exit?.firmMonths ?? 0) <= months, `${path}/exit/firmMonths`, rule, ["months", "termMonths"]);
     const price = priceOf(lease, file.lots[lot]?.gpuCount ?? 1, path, reading);
     checkService(lease, price.pricing, path, reading);
     const steps = stepsOf(lease, months, path, reading);

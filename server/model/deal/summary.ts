@@ -3,7 +3,7 @@ import { MONTH_HOURS } from "../../protocol/hardware/gpuModels.ts";
 import { counted } from "../../protocol/plural.ts";
 import { summariseCallPrices } from "../call/dealTable.ts";
 import { assetsOf } from "../dealFigures.ts";
-import { amountOf, drawsOf, optionRentOf, periodCountOf } from "../dealFile.ts";
+import { amountOf, drawsOf, hasLooseMonths, optionRentOf, periodCountOf } from "../dealFile.ts";
 import { levelPayment } from "../schedule.ts";
 import { assumptionsOf } from "./assumptions.ts";
 import { closingLines } from "./closing.ts";
@@ -112,11 +112,12 @@ function leaseTexts(deal: Deal, lease: DealLease): string[] {
     lease.efficiencyCreditBps !== undefined &&
       `Credits for efficiency: at most ${percent(lease.efficiencyCreditBps)} of the rent`,
     exit &&
+      (hasLooseMonths(lease) || renewal !== undefined) &&
       `Exit: the lessee may leave from ${dayIn(exit.firmMonths)}, with ${counted(exit.noticeDays, "day")} of notice and ${assetsOf(exit.fee) === 0n ? "no fee" : `${money(exit.fee)} for each month that it cuts off`}. Later months count as sales by the hour`,
     renewal &&
       `Renewal: the lessee may add ${counted(renewal.months, "month")} at ${percent(renewal.rentBps)} of the rent`,
     assetsOf(purchase) > 0n &&
-      `Purchase option: the lessee may buy the lot ${exit ? `from ${dayIn(exit.firmMonths)}` : "as the last month begins"}, for ${money(purchase)}${lastRent === 0n ? "" : ` and that month's ${tokens(deal, lastRent)}`}`,
+      `Purchase option: the lessee may buy the lot ${exit ? `${hasLooseMonths(lease) ? "from" : "only if the lease runs beyond"} ${dayIn(exit.firmMonths)}` : "as the last month begins"}, for ${money(purchase)}${lastRent === 0n ? "" : ` and that month's ${tokens(deal, lastRent)}`}`,
   );
 }
 

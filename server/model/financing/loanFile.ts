@@ -104,10 +104,11 @@ export function loanFileOf(leased: LeasedLot, closing: Closing, choices: LoanCho
   const written = (assets: bigint) => decimalOf(assets / 10n ** BigInt(currency.decimals - 6));
   const { rentAssets, steps, isLowered } = rentsFrom(lease, closing.first);
   const { purchaseAssets, renewalPeriodCount, minPeriodCount, noticeSec, terminationFeeAssets } = lease.terms.exit;
-  const firmMonths = Math.max(0, minPeriodCount - closing.first);
+  const months = monthsLeftOf(lease, closing);
+  const firmMonths = Math.min(months, Math.max(0, minPeriodCount - closing.first));
   const addedCount = countRenewable(lease);
   // The draw tests the whole lease with its renewal, beyond the months that a file can have.
-  const unwrittenMonths = lease.terms.periodCount + renewalPeriodCount - closing.first - monthsLeftOf(lease, closing);
+  const unwrittenMonths = lease.terms.periodCount + renewalPeriodCount - closing.first - months;
   return {
     name: `loan-on-lot-${lotId}`,
     title: `Loan on lot ${lotId}`,
@@ -131,11 +132,12 @@ export function loanFileOf(leased: LeasedLot, closing: Closing, choices: LoanCho
           ...(!leased.isRated && { unrated: true }),
           rent: written(rentAssets),
           ...(steps.length > 0 && { steps }),
-          months: monthsLeftOf(lease, closing),
+          months,
           dueDays: Math.ceil(Number(lease.dueSec) / DAY_SEC),
           deposit: written(leased.depositAssets),
           ...(purchaseAssets > 0n && { purchase: written(purchaseAssets) }),
-          ...(firmMonths < monthsLeftOf(lease, closing) && {
+          // Without an exit, a file's option would cost the last rent too.
+          ...((firmMonths < months || purchaseAssets > 0n) && {
             exit: { firmMonths, noticeDays: countNoticeDays(noticeSec), fee: written(terminationFeeAssets) },
           }),
           ...(addedCount > 0 && {

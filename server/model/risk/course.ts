@@ -1,4 +1,4 @@
-import type { Deal } from "../dealFile.ts";
+import { hasLooseMonths, type Deal } from "../dealFile.ts";
 import { chanceAbove, normal } from "./random.ts";
 import type { Start } from "./start.ts";
 
@@ -51,7 +51,7 @@ export function calmCourse({ deal, lessees }: Start): Course {
 
 /** Whether some rent is paid by the hour, so that it depends on the market's price and on use. */
 export function followsMarket({ leases }: Deal): boolean {
-  return leases.some(({ pricing, reletting, exit }) => pricing === "Metered" || (reletting ?? exit) !== undefined);
+  return leases.some((lease) => lease.pricing === "Metered" || lease.reletting !== undefined || hasLooseMonths(lease));
 }
 
 /** The case that a report leads with: everybody pays, and hourly prices follow the file's trend. */

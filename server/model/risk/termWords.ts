@@ -7,7 +7,7 @@ import { uncountedBalloonOf } from "../deal/balloon.ts";
 import { gradedLesseesOf } from "../deal/defaultRates.ts";
 import { statedExitOf } from "../deal/leases.ts";
 import { vendorTieLines } from "../deal/vendorTies.ts";
-import { amountOf, periodCountOf, type Deal, type DealLease } from "../dealFile.ts";
+import { amountOf, countFirmMonths, hasLooseMonths, periodCountOf, type Deal, type DealLease } from "../dealFile.ts";
 import { paymentAtOf } from "../dealTerms.ts";
 import { AGENT_SEC } from "../securityAgent.ts";
 import { isForeign, pathParameters } from "./course.ts";
@@ -144,8 +144,8 @@ function leaseText(deal: Deal, lease: DealLease, mark: Mark): string {
         steps
           .map(({ fromMonth, rentBps }) => `${rate(rentBps)} from month ${lease.startMonth + fromMonth + 1}`)
           .join(", "),
-    lease.exit !== undefined &&
-      `only ${counted(lease.exit.firmMonths, "month")} firm, and the rest counted as sales by the hour`,
+    hasLooseMonths(lease) &&
+      `only ${counted(countFirmMonths(lease), "month")} firm, and the rest counted as sales by the hour`,
     lease.efficiencyCreditBps !== undefined && `efficiency credits up to ${rate(lease.efficiencyCreditBps)}`,
     lease.renewal !== undefined &&
       `option to renew for ${counted(lease.renewal.months, "month")} at ${rate(lease.renewal.rentBps)}`,

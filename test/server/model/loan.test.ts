@@ -1,20 +1,25 @@
 import { expect } from "chai";
+import { ZeroAddress, ZeroHash } from "ethers";
 
 import { termSheetOf } from "../../../server/actions/operator/loanSheet.ts";
 import { isTooEarly, isTooLate } from "../../../server/actions/operator/loanTiming.ts";
 import { priceFormatter } from "../../../server/actions/operator/price.ts";
+import { compareLease, type LiveLease } from "../../../server/actions/sponsor/leaseDifferences.ts";
 import { reviewOf } from "../../../server/model/deal/review.ts";
 import { parseDeal } from "../../../server/model/dealFile.ts";
 import { loanLimitsOf, loanOf } from "../../../server/model/financing/loan.ts";
-import { closingOf, monthsLeftOf, type LeasedLot } from "../../../server/model/financing/loanFile.ts";
+import { closingOf, loanFileOf, monthsLeftOf, type LeasedLot } from "../../../server/model/financing/loanFile.ts";
 import type { Letting } from "../../../server/model/financing/rents.ts";
 import { caseOf } from "../../../server/model/risk/cases.ts";
-import { leadCourse } from "../../../server/model/risk/course.ts";
+import { followsMarket, leadCourse } from "../../../server/model/risk/course.ts";
 import { economyOf } from "../../../server/model/risk/economy.ts";
 import { totalOf } from "../../../server/model/risk/lettings.ts";
+import { randomOf } from "../../../server/model/risk/random.ts";
 import { creditReport } from "../../../server/model/risk/report.ts";
 import { min } from "../../../server/protocol/bigints.ts";
 import { RESIDUAL_BPS } from "../../../server/protocol/hardware/gpuModels.ts";
+import { PRICINGS } from "../../../server/protocol/lease.ts";
+import { NO_NOTICE_SEC } from "../../../server/protocol/leaseTerms.ts";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import { IS_DEEP } from "../../deep.ts";
 
@@ -235,6 +240,68 @@ describe("the loan on a leased lot", () => {
     const { about } = parseDeal("loan", largestLoan(leased).file).content;
     for (const text of [about, sheetOf(leased, "2027-01-01").terms.join()])
       expect(text).to.match(/may buy the lot for 50,000\S* USD from 2028-01-01/);
+  });
+
+  it("writes a file that equals its lease, whatever the lease's terms", () => {
+    const random = randomOf(127);
+    const pick = <T>(...values: T[]) => values[Math.floor(random() * values.length)]!;
+    const step = (fromPeriodIndex: number, rentBps: number) => ({ fromPeriodIndex, rentBps });
+    for (let round = 0; round < 400; round++) {
+      const [periodCount, renewalPeriodCount] = [pick(24, 36, 130), pick(0, 0, 12, 60)];
+      const exit = {
+        minPeriodCount: pick(0, 12, periodCount - 1, periodCount, periodCount + 6),
+        noticeSec: BigInt(pick(0, 3_600, 30 * DAY_SEC, NO_NOTICE_SEC)),
+        terminationFeeAssets: pick(0n, 5_000n * USD),
+        purchaseAssets: pick(0n, 100_000n * USD),
+        renewalPeriodCount,
+        renewalRentBps: renewalPeriodCount === 0 ? 0n : pick(1_000n, 9_000n),
+      };
+      const steps = pick([], [step(0, 0), step(2, 10_000)], [step(12, 8_000)], [step(6, 10_333), step(18, 9_111)]);
+      const lot = lotWith({ periodCount, exit, steps, baseRentAssets: pick(14_000n * USD, 9_999_999_999n) });
+      const lease = { ...lot.lease, periodCount: periodCount + pick(0, renewalPeriodCount) };
+      const [sla, maxBps] = [pick([], [{ availabilityBps: 9_900, creditBps: 1_000 }]), pick(0, 500)];
+      const clauses = { ...lot.clauses, sla, ...(maxBps > 0 && { efficiencyCreditBps: maxBps }) };
+      const closing = closingOf(lease, at(pick("2026-12-20", "2027-02-10", "2027-12-05", "2028-03-25")))!;
+      const choices = {
+        principalAssets: 100n * USD,
+        months: 6,
+        couponBps: 1_000,
+        reserveMonths: 3,
+        operatingCosts: {},
+      };
+      const deal = parseDeal("loan", loanFileOf({ ...lot, lease, clauses }, closing, choices)).content;
+      const terms = {
+        ...lease.terms,
+        ...clauses,
+        asset: ZeroAddress,
+        pricing: PRICINGS.indexOf("TakeOrPay"),
+        gpuHourRateAssets: 0n,
+        efficiency: { maxBps },
+        payment: { dueSec: lease.dueSec, cureSec: 30 * DAY_SEC, lateFeeBps: 1_200 },
+        documentHash: ZeroHash,
+      };
+      const differences = compareLease(
+        { terms, letting: lease, depositAssets: 0n } as unknown as LiveLease,
+        { deal, lease: deal.leases[0]!, lessee: undefined },
+        { asset: ZeroAddress, share: { gpuCount: 1n, ofCount: 1n }, decimalCount: 6 },
+      );
+      expect(differences, `round ${round}: ${JSON.stringify(deal.leases[0])}`).to.deep.equal([]);
+    }
+  });
+
+  it("counts no exit and no purchase within a lease whose option comes after all its months", () => {
+    const { file } = largestLoan(lotWith({ exit: { ...EXIT, minPeriodCount: 36, purchaseAssets: 50_000n * USD } }));
+    const start = economyOf(parseDeal("loan", file).content);
+    expect([followsMarket(start.deal), start.leases[0]!.strike]).to.deep.equal([false, Infinity]);
+    expect(reviewOf(file).summary.join())
+      .to.contain("may buy the lot only if the lease runs beyond 2030-01-01, for 50,000")
+      .and.not.contain("may leave");
+  });
+
+  it("says that its cover needs a lessee who stays, and that the credit report's does not", () => {
+    expect(sheetOf(lotWith(), "2027-01-01").terms.join())
+      .to.contain("If the lessee stays, this loan has a debt service cover")
+      .and.match(/may leave from 2028-01-01.*credit report counts the later months as sales by the hour/);
   });
 
   it("has a credit report that takes an old lot at its book value, and no rent of an unrated lessee", () => {
