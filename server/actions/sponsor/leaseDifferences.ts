@@ -102,11 +102,12 @@ export function compareLease(
 /** The lease's month in which the file's begins, and the months from then on. */
 type Span = Parameters<typeof compareAmount>[2] & { readonly first: number; readonly months: number };
 
-/** The first month whose rent differs. A lease's steps may not fit into a file, which then has its lowest rent. */
+/** The first month whose rent differs. Steps that count from another rent may not fit a file, which then has the lowest rent. */
 function compareRents(letting: Letting, filed: LeaseTermsJson, { first, months, ...scale }: Span): Difference[] {
   const rents = Array.from({ length: months }, (_, month) => rentAt(letting, first + month));
   const isStepped = rents.some((assets) => assets !== rents[0]);
-  const compared = isStepped && filed.rentSteps === undefined ? [rents.reduce(min)] : rents;
+  const isRebased = isStepped && (first > 0 || rents[0] !== letting.terms.baseRentAssets);
+  const compared = isRebased && filed.rentSteps === undefined ? [rents.reduce(min)] : rents;
   const found = compared.flatMap((assets, month) => {
     const fileAssets = steppedRent(BigInt(filed.baseRentAssets), filed.rentSteps, month);
     const field = month === 0 ? "rent" : `rent[${month}]`;

@@ -6,7 +6,7 @@ import { isTooEarly, isTooLate } from "../../../server/actions/operator/loanTimi
 import { priceFormatter } from "../../../server/actions/operator/price.ts";
 import { compareLease, type LiveLease } from "../../../server/actions/sponsor/leaseDifferences.ts";
 import { reviewOf } from "../../../server/model/deal/review.ts";
-import { parseDeal } from "../../../server/model/dealFile.ts";
+import { parseDeal, type DealLease } from "../../../server/model/dealFile.ts";
 import { loanLimitsOf, loanOf } from "../../../server/model/financing/loan.ts";
 import { closingOf, loanFileOf, monthsLeftOf, type LeasedLot } from "../../../server/model/financing/loanFile.ts";
 import type { Letting } from "../../../server/model/financing/rents.ts";
@@ -21,6 +21,7 @@ import { RESIDUAL_BPS } from "../../../server/protocol/hardware/gpuModels.ts";
 import { PRICINGS } from "../../../server/protocol/lease.ts";
 import { NO_NOTICE_SEC } from "../../../server/protocol/leaseTerms.ts";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
+import { formatAssets } from "../../../server/protocol/units.ts";
 import { IS_DEEP } from "../../deep.ts";
 
 const USD = 10n ** 6n;
@@ -280,12 +281,19 @@ describe("the loan on a leased lot", () => {
         payment: { dueSec: lease.dueSec, cureSec: 30 * DAY_SEC, lateFeeBps: 1_200 },
         documentHash: ZeroHash,
       };
-      const differences = compareLease(
-        { terms, letting: lease, depositAssets: 0n } as unknown as LiveLease,
-        { deal, lease: deal.leases[0]!, lessee: undefined },
-        { asset: ZeroAddress, share: { gpuCount: 1n, ofCount: 1n }, decimalCount: 6 },
-      );
-      expect(differences, `round ${round}: ${JSON.stringify(deal.leases[0])}`).to.deep.equal([]);
+      const compare = (filed: DealLease) =>
+        compareLease(
+          { terms, letting: lease, depositAssets: 0n } as unknown as LiveLease,
+          { deal, lease: filed, lessee: undefined },
+          { asset: ZeroAddress, share: { gpuCount: 1n, ofCount: 1n }, decimalCount: 6 },
+        );
+      const filed = deal.leases[0]!;
+      expect(compare(filed), `round ${round}: ${JSON.stringify(filed)}`).to.deep.equal([]);
+      // A lease that has not begun and starts with its base rent must have its steps in the file.
+      if (closing.first === 0 && steps[0]?.fromPeriodIndex === 12) {
+        const rent = formatAssets((lease.terms.baseRentAssets * 8n) / 10n, 6);
+        expect(compare({ ...filed, rent, steps: [] })[0]?.[0], `round ${round}`).to.equal("rent");
+      }
     }
   });
 
