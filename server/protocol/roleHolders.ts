@@ -24,10 +24,10 @@ export interface Holder {
 }
 
 /** Every account that has a role, or has been granted one that begins later. */
-export async function holdersOf(chain: Chain, search = searchedEvents): Promise<Holder[]> {
+export async function holdersOf(chain: Chain): Promise<Holder[]> {
   const { authority } = chain.contracts;
   // The authority grants its first role when it is created.
-  const events = await search(chain, authority, authority.filters.RoleGranted(), (found) =>
+  const events = await searchedEvents(chain, authority, authority.filters.RoleGranted(), (found) =>
     Promise.resolve(found.length > 0),
   );
   if (events.length === 0) throw new MissingHistory("it does not give the events that granted the roles");

@@ -285,6 +285,8 @@ describe("governing by command", function () {
       };
       expect(await advance()).to.deep.equal(["curve", "facility"]);
       await passDays(2);
+      expect(await advance()).to.deep.equal(["facility"]);
+      await passDays(2);
       expect(await advance()).to.deep.equal(["access"]);
       await passDays(5);
       expect(await advance()).to.deep.equal([]);

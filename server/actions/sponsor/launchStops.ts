@@ -3,9 +3,7 @@ import type { Deal } from "../../model/dealFile.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import { isLocalChain } from "../../protocol/localChain.ts";
 import { shortOracleBondsOf } from "../../protocol/oracleBonds.ts";
-import { ADMIN_ROLE_ID } from "../../protocol/restricted.ts";
 import { holdersOf, judgeHolders } from "../../protocol/roleHolders.ts";
-import { hintedEvents } from "../../protocol/searches.ts";
 import { isTestMoney } from "../../protocol/testMoney.ts";
 import type { ActionContext } from "../action.ts";
 import { stopping } from "../risks.ts";
@@ -34,10 +32,7 @@ async function listPlatformStops(chain: Chain, creation: string) {
   const { asset } = INTERFACES.facilities.parseTransaction({ data: creation })!.args[0] as SettingsStructOutput;
   const hasTestBonds = await isTestMoney(provider, deployment.addresses.asset);
   if (hasTestBonds && (await isTestMoney(provider, asset))) return [];
-  const hinted = await holdersOf(chain, hintedEvents);
-  // Hints that show no administrator have left out grants.
-  const holders = hinted.some(({ roleId }) => roleId === ADMIN_ROLE_ID) ? hinted : await holdersOf(chain);
-  const faults = judgeHolders(holders, deployment.addresses);
+  const faults = judgeHolders(await holdersOf(chain), deployment.addresses);
   const signers = (await shortOracleBondsOf(contracts)).map(({ signer }) => signer).join(", ");
   const unbonded = {
     en: `A false report would cost these oracles less than the required bond: ${signers}. Have each run "rackbond oracle bond".`,

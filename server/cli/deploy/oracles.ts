@@ -5,6 +5,7 @@ import { CONFIG_SEC } from "../../deploy/parameters.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import { TRANSFER_GAS } from "../../protocol/gasLimit.ts";
 import { newestCards, verifyCardList, type OracleCard } from "../../protocol/oracleCards.ts";
+import { Refusal } from "../../protocol/refusal.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 import { explained } from "../../wording/refusals/explain.ts";
 import { demandConsent, demandTerminal } from "../asking.ts";
@@ -25,6 +26,8 @@ import { checkFolder } from "./system.ts";
 
 const SET_CONFIG = INTERFACES.telemetry.getFunction("setConfig");
 const CARD_FIELDS = ["name", "gasAddress", "url", "peerUrl"] as const;
+const AFTER_BONDS =
+  "When the warning's cause is gone, run this command again. It then writes the file that appoints the oracles.";
 
 /** How the wanted oracles differ from the chain's signers and from the list. */
 interface Changes {
@@ -57,12 +60,20 @@ export async function changeOracles(flags: OracleFlags, command: Command): Promi
 
     const governance = await governanceOf(deployment, provider);
     const assignments = await configAssignments(governance, flags, context.account, wanted, changes);
-    const turns = await turnsOf(governance, assignments, flags);
+    const turns = await turnsOf(governance, assignments, flags).catch((error: unknown) => {
+      // A newcomer posts its bond after it has got the list, so only its appointment waits.
+      if (!(error instanceof Refusal) || error.code !== "Loss_NotAccepted") throw error;
+      say(`Warning: the appointment has to wait. ${String(error.facts["en"])}`);
+      return undefined;
+    });
     const funded = flags.fund === undefined ? [] : await fundNewKeys(context, flags, wanted, flags.fund);
     if (isRewritten && !isDryRun) writeCardList(file, { ...list, cards });
-    const toSign = isDryRun ? [] : await handOut(governance, flags.state, turns);
+    const toSign = isDryRun ? [] : await handOut(governance, flags.state, turns ?? []);
 
-    const steps = stepsOf(file, changes, signers.length, isRewritten, assignments[0], toSign[0]?.safeFile);
+    const [assignment] = assignments;
+    const appointing =
+      assignment && (turns === undefined ? [AFTER_BONDS] : listAppointing(assignment, toSign[0]?.safeFile));
+    const steps = stepsOf(file, changes, signers.length, isRewritten, appointing);
     const json = {
       dryRun: isDryRun,
       oracleList: file,
@@ -186,31 +197,18 @@ function stepsOf(
   { coming, leaving, hasNewUrl }: Changes,
   signerCount: number,
   isRewritten: boolean,
-  assignment: Assignment | undefined,
-  safeFile: string | undefined,
+  appointing: readonly string[] | undefined,
 ): string[] {
   const copy = `Copy ${file} beside the deployment file of every oracle and of the API. They read it without a restart.`;
   const refresh =
     "Every operator runs `rackbond operator agents --lot ID --api PORTAL` for each lot, gives the new settings to its agents and gateways, and restarts them.";
-  if (assignment === undefined)
+  if (appointing === undefined)
     return [
       ...(isRewritten ? [copy] : []),
       ...(hasNewUrl
         ? [refresh, "A firm that has moved keeps its old addresses open until the steps above are done."]
         : []),
     ];
-  const { holder, next, readyAt } = assignment;
-  const signing =
-    safeFile === undefined
-      ? "with the file that a run without --dry-run writes"
-      : `by importing ${safeFile} into its Safe, or with: ${commandLine("govern", "send", safeFile)}`;
-  const again = `From ${timeText(readyAt)}, run this command again. It then writes the file that executes the proposal.`;
-  const appointing = {
-    call: [`The administrator ${holder} appoints the oracles, ${signing}`],
-    propose: [`The administrator ${holder} proposes the oracles, ${signing}`, again],
-    wait: [again],
-    execute: [`The administrator ${holder} executes its proposal, ${signing}`],
-  }[next];
   // Agents learn only the URLs of signers, so until they are refreshed they rely on the oracles that stay.
   const isRelayed = signerCount - leaving.length > (signerCount - 1) / 3;
   const urls = coming.map(({ url }) => url).join();
@@ -233,4 +231,18 @@ function stepsOf(
       ? []
       : ["A leaving firm stops its oracle only now, and once `rackbond archive check` passes for those that remain."]),
   ];
+}
+
+function listAppointing({ holder, next, readyAt }: Assignment, safeFile: string | undefined): string[] {
+  const signing =
+    safeFile === undefined
+      ? "with the file that a run without --dry-run writes"
+      : `by importing ${safeFile} into its Safe, or with: ${commandLine("govern", "send", safeFile)}`;
+  const again = `From ${timeText(readyAt)}, run this command again. It then writes the file that executes the proposal.`;
+  return {
+    call: [`The administrator ${holder} appoints the oracles, ${signing}`],
+    propose: [`The administrator ${holder} proposes the oracles, ${signing}`, again],
+    wait: [again],
+    execute: [`The administrator ${holder} executes its proposal, ${signing}`],
+  }[next];
 }

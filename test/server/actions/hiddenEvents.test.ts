@@ -1,8 +1,9 @@
 import { expect } from "chai";
-import { encodeBytes32String, id, toQuantity } from "ethers";
+import { AbiCoder, encodeBytes32String, id, toQuantity } from "ethers";
 
 import type { ActionContext } from "../../../server/actions/action.ts";
 import { indexStatusOf } from "../../../server/actions/marketData/status.ts";
+import { listLaunchStops } from "../../../server/actions/sponsor/launchStops.ts";
 import { cancelProposal } from "../../../server/actions/staff/proposals.ts";
 import { nodeKeyHashes, rootsOfLot } from "../../../server/audit/lotRecord.ts";
 import { codeOf } from "../../../server/base/failure.ts";
@@ -109,6 +110,17 @@ describe("a portal that gives hints", () => {
         expect(found).to.deep.equal([ids.again, ...Array<string>(3).fill("Staff_NoProposal")]);
       });
     });
+
+  it("hides no holder of a role before a facility takes real money", async () => {
+    giveFalsePortal(world.provider, (logs) => logs.slice(0, 1));
+    const { asset } = world.deployment.addresses;
+    await world.provider.send("anvil_setCode", [asset, `${await world.provider.getCode(asset)}00`]);
+    const creation = INTERFACES.facilities.getFunction("createWithOwnership");
+    const coder = AbiCoder.defaultAbiCoder();
+    const data = creation.selector + coder.encode(creation.inputs, coder.getDefaultValue(creation.inputs)).slice(2);
+    const stops = await listLaunchStops({ ...context, deployment: { ...context.deployment, chainId: 8453 } }, data);
+    expect(stops.map(({ en }) => en).join()).to.contain(world.cast.saver.address);
+  });
 
   it("is not asked for the roles or for the list of proposals", async () => {
     const seen = giveFalsePortal(world.provider, LIES["hides all events"]);

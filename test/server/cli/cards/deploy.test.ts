@@ -154,3 +154,38 @@ describe("rackbond deploy, with the oracles' cards", function () {
     expect(await signers()).to.deep.equal(ORACLES.map(({ address }) => address));
   });
 });
+
+describe("rackbond deploy oracles, with real money before the hand-over", function () {
+  this.timeout(600_000);
+  const chainId = 84_532;
+  let stage: DeployStage;
+  before(async () => void (stage = await startDeployStage(chainId)));
+  after(() => stage.stop());
+
+  it("lists a newcomer without a bond, but writes no file that appoints it", async () => {
+    const fileCards = async (keys: readonly Wallet[]) => {
+      const cards = keys.map(async (key, n) => [`${n}.json`, await cardOf(key, `f${n}`, { chainId })] as const);
+      writeCards(stage.folder, Object.fromEntries(await Promise.all(cards)));
+    };
+    const run = async (line: string) => {
+      const ended = await stage.run(`deploy ${line} --oracle-cards cards --json`.split(" "));
+      expect(ended.code, ended.said).to.equal(0);
+      return ended;
+    };
+    await stage.fund(DEPLOYER.address, 10n);
+    await fileCards(ORACLES);
+    await run(`system --chain-id ${chainId} --asset test --auditor ${AUDITOR} --min-category Retail --yes`);
+    const { asset } = readDeployment(join(stage.folder, "deployment.json")).addresses;
+    // A token with other code than the test token's counts as real money.
+    await stage.provider.send("anvil_setCode", [asset, `${await stage.provider.getCode(asset)}00`]);
+    const newcomer = new Wallet(id("oracle e"));
+    await fileCards(ORACLES.with(0, newcomer));
+
+    const { result, said } = await run("oracles");
+    expect(result).to.deep.include({ isComplete: false, toSign: [] });
+    expect(String(result["steps"])).to.match(/rackbond oracle bond.*run this command again/);
+    expect(said).to.contain("add --accept-unbonded-oracles");
+    expect(readFileSync(join(stage.folder, "oracles.json"), "utf8")).to.contain(newcomer.address);
+    expect((await run("oracles --accept-unbonded-oracles")).result["toSign"]).to.have.length(1);
+  });
+});
