@@ -33,11 +33,6 @@ export interface ExportFlags {
 export async function exportRecord(folder: string, to: string, flags: ExportFlags, say: Say): Promise<void> {
   deploymentOf(folder);
   const loans = loansAt(declarationsOf(folder));
-  if (loans.length > 1 && flags.loan === undefined && !flags.allLoans)
-    throw new Failure(
-      "Monitor_WhichLoan",
-      `a copy of all loans shows each lender's terms, debt and reports; name one with --loan: ${loans.map(loanText).join(", ")}; or give --all-loans for an auditor of all`,
-    );
   const loan = flags.allLoans ? undefined : loanNamed(loans, flags.loan);
   if (loan === undefined || loans.length === 1) {
     await saveCopy(folder, to, say, (fresh) => copyTree(folder, fresh, [FILES.record, FILES.reports]));

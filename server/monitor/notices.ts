@@ -109,7 +109,6 @@ function openPost({ folder, say }: Ledger, apiUrl: string, { loanId, holder }: L
   const name = notifyFileOf(loanId);
   let settings;
   try {
-    // No link in a message may have the token, which opens the loans of all lenders.
     settings = readNotifySettings(join(folder, name), { api: new URL(apiUrl).origin, account: holder });
   } catch (error) {
     // Mail can be sent later, but hours that are not recorded are lost.
@@ -118,7 +117,7 @@ function openPost({ folder, say }: Ledger, apiUrl: string, { loanId, holder }: L
   }
   if (settings.warning !== undefined) say(settings.warning);
   // The file's own "api" serves only for links, since a proxy in front of the portal asks for a login.
-  const check = startWatch({ ...settings.watched, api: new URL(apiUrl) }, PATIENCE_COUNT);
+  const check = startWatch({ ...settings.watched, link: apiUrl }, PATIENCE_COUNT);
   const outbox = openOutbox({
     ...settings,
     recipients: settings.recipients.map((one) => linkedTo(settings.watched.api, one)),

@@ -15,17 +15,22 @@ export const SIGNED_OUT: Notice = {
 };
 
 /** The API as the watched account; undefined without a valid sign-in. The file is read each time, as commands renew it. */
-export async function signedInApi({ api, account, sessionFile }: Watched): Promise<ApiClient | undefined> {
-  const cookie = sessionFile && cookieIn(sessionFile, api);
+export async function signedInApi({
+  api,
+  link = api.href,
+  account,
+  sessionFile,
+}: Watched): Promise<ApiClient | undefined> {
+  const cookie = sessionFile && cookieIn(sessionFile, link);
   if (cookie === undefined) return undefined;
-  const client = apiAt(api.href, SINGLE_TRY, '"api"', cookie);
+  const client = apiAt(link, SINGLE_TRY, '"api"', cookie);
   const { viewer } = await client.request<Session>("GET", "v1/session");
   return viewer !== null && viewer.address === account ? client : undefined;
 }
 
-function cookieIn(file: string, portal: URL): string | undefined {
+function cookieIn(file: string, portal: string): string | undefined {
   try {
-    return (readJsonFile(file) as { signIns: Record<string, { cookie?: string }> }).signIns[portal.href]?.cookie;
+    return (readJsonFile(file) as { signIns: Record<string, { cookie?: string }> }).signIns[portal]?.cookie;
   } catch {
     return undefined; // the parser's message could quote a cookie
   }

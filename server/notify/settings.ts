@@ -88,7 +88,10 @@ const validator = Compile(NotifyFile);
 
 /** What is watched. */
 export interface Watched {
+  /** The portal's address in messages. It has no query, because a monitor's link has its token there. */
   readonly api: URL;
+  /** The address that is asked, if that is another. No message may have it. */
+  readonly link?: string;
   /** An operator, sponsor, lessee, investor, lien holder or holder of an office. */
   readonly account: string | undefined;
   readonly facilities: readonly string[];
@@ -190,7 +193,8 @@ export function readNotifySettings(
   };
 
   const { account, facilities = [], roles = [], agents = [], oracles = [], gasKeys = [] } = given;
-  const api = outboundUrl(given.api.replace(/\/?$/, "/"), `${file}: api`);
+  const link = outboundUrl(given.api.replace(/\/?(\?|$)/, "/$1"), `${file}: api`);
+  const api = new URL(link.origin + link.pathname);
   const readNetwork = (): WatchedNetwork | undefined => {
     if (given.network === undefined && ofFolder === undefined) return undefined;
     if (defaults.account !== undefined) throw invalid('only `rackbond notify` watches a network; remove "network"');
@@ -219,7 +223,8 @@ export function readNotifySettings(
   const recipients = given.recipients.map(recipientOf);
   if (new Set(recipients.map(({ key }) => key)).size < recipients.length)
     throw invalid("a recipient is listed twice; list it once, with all its subjects");
-  const hasSecrets = given.rpc !== undefined || given.recipients.some(({ webhook }) => webhook !== undefined);
+  const hasSecrets =
+    link.search !== "" || given.rpc !== undefined || given.recipients.some(({ webhook }) => webhook !== undefined);
   const isOpen = process.platform !== "win32" && isOpenToOthers(file, statSync(file).mode);
   return {
     warning:
@@ -228,6 +233,7 @@ export function readNotifySettings(
         : undefined,
     watched: {
       api,
+      link: link.href,
       account: account === undefined ? undefined : addressOf(account),
       facilities: facilities.map(addressOf),
       roles: roles.filter((text) => !RETIRED_ROLES.includes(text.toLowerCase())).map(roleOf),

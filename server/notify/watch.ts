@@ -61,7 +61,7 @@ function unlessUnknown(error: unknown): undefined {
  */
 export function startWatch(watched: Watched, patienceCount: number, nowMs = Date.now): () => Promise<Findings> {
   const { account, rpc, agents, roles = [] } = watched;
-  const api = apiAt(watched.api.href, SINGLE_TRY, '"api"');
+  const api = apiAt(watched.link ?? watched.api.href, SINGLE_TRY, '"api"');
   const get = <T>(path: string) => api.request<T>("GET", path);
   const own = async <T>(path: string, field: string) =>
     account === undefined ? [] : await api.list<T>(path, "after", { [field]: account });

@@ -28,7 +28,7 @@ const FORMS: Readonly<Record<Exclude<Deadline["kind"], "InvoiceDue">, readonly s
   EvidenceExpiring: [
     "auditor inventory --lot <lot> --list FILE --api <portal>",
     "attest --lot <lot> --identities FILE --files <portal>",
-    "govern call registry.renewSeen <lot> <id> DATE HASH SEEN",
+    "govern call registry.renewSeen <lot> <id> DATE HASH SEEN --api <portal>",
   ],
   Dispute: [
     "dispute close --dispute <target>",

@@ -85,7 +85,18 @@ export function evidenceDuties(facts: Facts): Duty[] {
 function attestCommand(lotId: string, level: string): Duty["command"] {
   if (level === "1") return ["auditor", "inventory", "--lot", lotId, "--list", blank("FILE"), "--api", PORTAL];
   if (level === "2") return ["attest", "--lot", lotId, "--identities", blank("FILE"), "--files", PORTAL];
-  return ["govern", "call", "registry.renewSeen", lotId, level, blank("DATE"), blank("HASH"), blank("SEEN")];
+  return [
+    "govern",
+    "call",
+    "registry.renewSeen",
+    lotId,
+    level,
+    blank("DATE"),
+    blank("HASH"),
+    blank("SEEN"),
+    "--api",
+    PORTAL,
+  ];
 }
 
 /** The next step of each open dispute: the answer, the ruling, or its closing after the deadline. */

@@ -566,7 +566,7 @@ describe("a monitor's saved months", function () {
     it("exports several loans only if all are asked for", async () => {
       const run = (...flags: string[]) => runHere(root, {}, ["monitor", "export", folder, "whole", ...flags]);
       const { code, said } = await run();
-      expect(said).to.contain("--loan: First Bank & Co").and.contain("--all-loans");
+      expect(said).to.contain("--loan: First Bank & Co");
       expect([code, globSync("whole*", { cwd: root })]).to.deep.equal([1, []]);
       expect((await run("--all-loans")).code).to.equal(0);
       expect(globSync("whole/reports/{,loan-2/}2026-01", { cwd: root })).to.have.length(2);

@@ -224,6 +224,13 @@ describe("deadlines: the rules", () => {
       }
     });
 
+    it("name the portal for each level of evidence, because the lot's list is read there", () => {
+      const commands = WITH_COMMAND.filter(({ kind }) => kind === "EvidenceExpiring").map((one) => check(one).command!);
+      expect(new Set(commands.map((words) => `${words[0]} ${words.at(-1)}`))).to.deep.equal(
+        new Set(["auditor", "attest", "govern"].map((verb) => `${verb} ${API}`)),
+      );
+    });
+
     it("leave out another verb, a further flag, and a flag or a file in place of a value", () => {
       for (const one of OTHERS) {
         const given = one.command!;

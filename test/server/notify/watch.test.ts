@@ -3,12 +3,14 @@ import { buildApp } from "../../../server/api/app.ts";
 import { listen } from "../../../server/api/listen.ts";
 import type { Api } from "../../../server/api/http.ts";
 import { HttpProblem } from "../../../server/api/problems.ts";
+import { linkWithToken } from "../../../server/base/apiClient.ts";
 import { startWatch } from "../../../server/notify/watch.ts";
 import { covenantNotices, leaseNotices, lostTimeNotices, paymentNotices } from "../../../server/notify/wording.ts";
 import type { Facility, LotDetail, LotMeterRecord } from "../../../server/schemas/api.ts";
 import type { Lease } from "../../../server/schemas/leases.ts";
 import { ALERT_KINDS, type Alert } from "../../../server/schemas/registry.ts";
 import { ADDRESS, sampleSources } from "../api/sample.ts";
+import { dayAt, deadlinesAt } from "../api/sampleDeadlines.ts";
 import { testConfig } from "../testConfig.ts";
 import { openDoubles } from "./doubles.ts";
 import { runHere } from "../../worlds/commands.ts";
@@ -178,6 +180,29 @@ describe("notify: what is reported", () => {
         .includes("none of the 8 boards");
       agent.status = 404;
       expect((await check())[0]).to.include({ subject: "NodeMissing" });
+    });
+
+    it("by a monitor's link, whose token is in no message", async () => {
+      const token = "a1b2c3d4";
+      const sources = sampleSources({ deadlines: () => Promise.resolve(deadlinesAt(dayAt(360))) });
+      const gated = await buildApp({ config: testConfig(), sources, token });
+      try {
+        const [hook, address] = [await doubles.web(), await listen(gated, "127.0.0.1", 0)];
+        doubles.write("linked.json", {
+          api: linkWithToken(address, token),
+          roles: ["auditor"],
+          recipients: [{ webhook: hook.url, secretFile: "secret" }],
+        });
+        for (const flag of ["--test", "--once"]) {
+          const { code, said } = await runHere(doubles.folder, {}, ["notify", "--config", "linked.json", flag]);
+          expect(code, said).to.equal(0);
+        }
+        expect(hook.got.map(({ body }) => body).join())
+          .to.contain(`--api ${address}`)
+          .and.not.contain(token);
+      } finally {
+        await gated.close();
+      }
     });
 
     it("by the command, which tells a recipient once", async () => {

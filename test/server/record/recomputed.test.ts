@@ -4,7 +4,7 @@ import { ZeroHash, id } from "ethers";
 import type { ContractEvent } from "../../../server/audit/registryHistory.ts";
 import { codeOf } from "../../../server/base/failure.ts";
 import { startRecomputing } from "../../../server/cli/audit/recomputing.ts";
-import { compareRecords, type Table } from "../../../server/cli/audit/record.ts";
+import { compareRecords, describeUnchecked, type Table } from "../../../server/cli/audit/record.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { nodeKeyHash } from "../../../server/protocol/telemetry/identity.ts";
 import { identityLines, namedIdentityRoot, type NamedDevice } from "../../../server/protocol/telemetry/identityTree.ts";
@@ -116,6 +116,19 @@ describe("the service record that an audit recomputes", () => {
     expect(listHours(audit.tabulateAsServed())[0]).to.equal("0 7 1 2");
     expect(audit.tabulateAsServed().record).to.deep.include({ toEpoch: "9", gaps });
     expect(listHours(audit.tabulateWhole())[0]).to.equal("0 21 3 0");
+  });
+
+  it("counts as unchecked, so that the audit ends with 1, wherever downtime could be hidden", () => {
+    const whole = { toEpoch: "23", unknownHourCount: 0 };
+    const listUnchecked = (own: object, served: object) =>
+      describeUnchecked({ ...whole, rowCount: 1, ...own, served: { ...whole, ...served } }).join();
+    expect(listUnchecked({}, {})).to.equal("");
+    expect(describeUnchecked({ ...whole, rowCount: 1, served: null })).to.deep.equal([]);
+    expect(listUnchecked({ unknownHourCount: 1 }, {})).to.match(/^1 hours of the service record/);
+    expect(listUnchecked({}, { unknownHourCount: 1 })).to.match(/^1 hours that the server calls unknown/);
+    expect(listUnchecked({ unlistedHourCount: 2 }, { unlistedHourCount: 2 })).to.equal("");
+    expect(listUnchecked({ unlistedHourCount: 2 }, { unlistedHourCount: 3 })).to.match(/^1 hours .* by another list/);
+    expect(listUnchecked({}, { olderMonthCount: 1 })).to.contain("months of version 0.9.0");
   });
 
   describe("of a replacement that never reports", () => {
