@@ -8,6 +8,7 @@ import { Failure, codeOf, messageOf } from "../../base/failure.ts";
 import { readViewingKeys } from "../../keys/viewingKeys.ts";
 import { someOf } from "../../protocol/files/records.ts";
 import { demandAccepted, isAccepted, type Accepting } from "../../protocol/losses.ts";
+import { printable } from "../../protocol/printable.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { MAX_KEY_FILE_BYTES, keyFileText } from "../../protocol/sealed/keyFile.ts";
 import { LEAST_HIDING_HOSTS, newSecret, scopeOf, type ViewingKeys } from "../../protocol/sealed/keys.ts";
@@ -19,7 +20,7 @@ import { apiOption, usingDefaultApiIf } from "../apiOption.ts";
 import { hourIn } from "../auditor/command.ts";
 import { wholeNumber } from "../commandContext.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
-import { doubtTenants, isId, nodesNamed, readingOfGpu, type HostChoice } from "./lookup.ts";
+import { isId, nodesNamed, readingOfGpu, readTenant, type HostChoice } from "./lookup.ts";
 
 interface Files {
   readonly keys: string;
@@ -94,7 +95,8 @@ async function share(given: ShareFlags): Promise<void> {
   if (nodeIds.length * (months?.length ?? 1) > MAX_KEY_COUNT)
     throw new Failure("Config_Invalid", `a file may have ${MAX_KEY_COUNT} keys; name fewer months or hosts`);
   const shared = derivedFrom(given.keys, () => narrowKeys(keys, { lotId, nodeIds, months }));
-  if (needsLeases(given)) demandAccepted(given, await doubtTenants(lotId, given.months, given.api));
+  const tenant = needsLeases(given) ? await readTenant(lotId, given.months, given.api) : undefined;
+  demandAccepted(given, tenant?.stops ?? []);
   if (months === undefined && nodeIds.length > 1)
     demandAccepted(given, [
       {
@@ -103,7 +105,8 @@ async function share(given: ShareFlags): Promise<void> {
       },
     ]);
   const when = months === undefined ? "every month, future ones too" : someOf(months);
-  save(given.out, shared, `opens lot ${lotId}; nodes: ${someOf(nodeIds.map(String))}; ${when}`);
+  const whose = tenant?.lessee === undefined ? "" : `; the hours of the lessee ${printable(tenant.lessee)}`;
+  save(given.out, shared, `opens lot ${lotId}; nodes: ${someOf(nodeIds.map(String))}; ${when}${whose}`);
 }
 
 async function shareReading(given: Files & { gpu: string; hour: bigint; api: string }): Promise<void> {

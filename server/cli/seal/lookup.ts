@@ -8,7 +8,7 @@ import type { LotDetail, Summary } from "../../schemas/api.ts";
 import type { Lease } from "../../schemas/leases.ts";
 import { someOf } from "../../protocol/files/records.ts";
 import type { Stop } from "../../protocol/losses.ts";
-import { findSharedMonths } from "../../protocol/sealed/tenants.ts";
+import { findTenant } from "../../protocol/sealed/tenants.ts";
 import type { DeviceProof } from "../../protocol/telemetry/proof.ts";
 import type { NodeRecord } from "../../schemas/registry.ts";
 import { LEAST_HIDING_HOSTS } from "../../protocol/sealed/keys.ts";
@@ -60,22 +60,24 @@ export async function nodesNamed(
   });
 }
 
-/** The stop for keys of these months, unless the portal shows that one lessee has the lot throughout them. */
-export async function doubtTenants(lotId: bigint, months: readonly string[], api: string | undefined): Promise<Stop[]> {
-  const stopFor = (why: string): Stop[] => [
-    {
-      loss: "otherTenants",
-      en: `A key opens whole months and cannot be taken back, so these keys may show the hours of other tenants. ${why}`,
-    },
-  ];
+/** The lessee that has the lot throughout these months, by the portal, or else the stop for their keys. */
+export async function readTenant(
+  lotId: bigint,
+  months: readonly string[],
+  api: string | undefined,
+): Promise<{ lessee?: string; stops: Stop[] }> {
+  const stopFor = (why: string) => {
+    const en = `A key opens whole months and cannot be taken back, so these keys may show the hours of other tenants. ${why}`;
+    return { stops: [{ loss: "otherTenants" as const, en }] };
+  };
   if (api === undefined) return stopFor(`Give --api, so that the leases of lot ${lotId} can be checked.`);
   const portal = apiAt(api);
   const { lastEpoch } = await portal.request<Summary>("GET", "v1/summary");
   const leases = await portal.list<Lease>("v1/leases", "after", { lot: String(lotId) });
-  const shared = findSharedMonths(months, leases, lastEpoch);
-  if (shared.length === 0) return [];
+  const { lessee, sharedMonths } = findTenant(months, leases, lastEpoch);
+  if (lessee !== undefined) return { lessee, stops: [] };
   return stopFor(
-    `Lot ${lotId} is not known to have one and the same lessee throughout ${someOf(shared)}. Name other months, or give single hours with rackbond seal reading.`,
+    `Lot ${lotId} is not known to have one and the same lessee throughout ${someOf(sharedMonths)}. Name other months, or give single hours with rackbond seal reading.`,
   );
 }
 

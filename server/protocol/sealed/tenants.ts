@@ -14,14 +14,14 @@ export interface Tenancy {
 }
 
 /**
- * The months whose keys may open another tenant's hours; none if one lessee has the lot throughout them all. A lease can
- * end early, so nothing is known of a month that has not begun. `lastEpoch` is the last reported hour.
+ * The lessee that has the lot throughout all the months, or else the months whose keys may open another tenant's hours. A
+ * lease can end early, so nothing is known of a month that has not begun. `lastEpoch` is the last reported hour.
  */
-export function findSharedMonths(
+export function findTenant(
   months: readonly string[],
   leases: readonly Tenancy[],
   lastEpoch: string | null,
-): string[] {
+): { lessee?: string; sharedMonths: string[] } {
   const nowAt = lastEpoch === null ? 0n : epochEndAt(BigInt(lastEpoch));
   const spans = leases
     .map(({ lessee, startAt, endAt, periodCount, isInDefault }) => {
@@ -37,5 +37,7 @@ export function findSharedMonths(
     return isSole ? own[0]!.lessee : undefined;
   };
   const lessees = months.map(findSoleLessee);
-  return new Set(lessees.filter(Boolean)).size > 1 ? [...months] : months.filter((_, place) => !lessees[place]);
+  if (new Set(lessees.filter(Boolean)).size > 1) return { sharedMonths: [...months] };
+  const sharedMonths = months.filter((_, place) => !lessees[place]);
+  return { lessee: sharedMonths.length === 0 ? lessees[0] : undefined, sharedMonths };
 }

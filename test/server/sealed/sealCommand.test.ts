@@ -118,6 +118,12 @@ describe("rackbond seal", () => {
     }
   });
 
+  it("names the lessee whose month the keys open, who need not be the present one", async () => {
+    leases = [leaseOf("A", "2025-10-01", 1), leaseOf("B", "2025-11-01", 12)];
+    const { out } = await seal("share --keys secret --hosts 3 --months 2025-10 --api --out shared");
+    expect(out).to.equal("shared: opens lot 7; nodes: 3; 2025-10; the hours of the lessee A\n");
+  });
+
   it("gives a month in which one lessee went on with a new lease", async () => {
     leases = [leaseOf("A", "2025-11-15", 12), leaseOf("A", "2025-09-15", 2), leaseOf("B", "2025-01-01", 6)];
     await shared("share --hosts 3 --months 2025-11 --api");

@@ -6,7 +6,7 @@ import { Refusal } from "../../../../server/protocol/refusal.ts";
 import { keyFileText, MAX_KEY_FILE_BYTES } from "../../../../server/protocol/sealed/keyFile.ts";
 import type { ViewingKeys } from "../../../../server/protocol/sealed/keys.ts";
 import { narrowKeys, type Grant } from "../../../../server/protocol/sealed/narrow.ts";
-import { findSharedMonths } from "../../../../server/protocol/sealed/tenants.ts";
+import { findTenant } from "../../../../server/protocol/sealed/tenants.ts";
 import { useApiQuery, useWholeList } from "../../../api/api.tsx";
 import { Fault } from "../../../components/Warning.tsx";
 import { countText } from "../../../format.ts";
@@ -44,7 +44,7 @@ export function ShareForm({ lotId, nodes, keys }: ShareFormProps) {
   const months = recipient === "agent" ? undefined : monthsFrom(span.first, span.last);
   const nodeIds = (recipient === "auditor" ? nodes.map(({ nodeId }) => nodeId) : chosenIds).map(BigInt);
   // Leases that could not be read show no tenant, so their months need the tick too.
-  const sharedMonths = findSharedMonths(months ?? [], leases.data ?? [], lastEpoch ?? null);
+  const { lessee, sharedMonths } = findTenant(months ?? [], leases.data ?? [], lastEpoch ?? null);
   const choice = [lotId, recipient, nodeIds, months].join(" ");
   const isShared = recipient === "agent" ? nodeIds.length > 1 : sharedMonths.length > 0;
   const isStopped = isShared && acceptedFor !== choice;
@@ -102,6 +102,11 @@ export function ShareForm({ lotId, nodes, keys }: ShareFormProps) {
             />
           ))}
         </SimpleGrid>
+      )}
+      {lessee !== undefined && (
+        <Text size="sm" style={{ overflowWrap: "anywhere" }}>
+          {words.whose(lessee)}
+        </Text>
       )}
       {isShared && (
         <Checkbox

@@ -26,6 +26,7 @@ export const sealingWords = withLabels({
     first: "First month (UTC)",
     last: "Last month (UTC)",
     badMonths: `Enter 1 to ${MAX_MONTH_COUNT} months, written like 2026-12.`,
+    whose: (lessee: string) => `These keys open the hours of the lessee ${lessee}.`,
     acceptOtherTenants: "I accept that these keys may show the hours of other tenants.",
     otherTenants: (months: string) =>
       `A key opens whole months and cannot be taken back. This lot is not known to have one and the same lessee throughout ${months}.`,
@@ -57,6 +58,7 @@ export const sealingWords = withLabels({
     first: "最初の月（UTC）",
     last: "最後の月（UTC）",
     badMonths: `1〜${MAX_MONTH_COUNT}か月の期間を、2026-12の形式で入力してください。`,
+    whose: (lessee: string) => `この鍵で閲覧できるのは、借り手${lessee}の利用状況です。`,
     acceptOtherTenants: "この鍵で他のテナントの利用状況も閲覧できる可能性があることを了承します。",
     otherTenants: (months: string) =>
       `鍵で閲覧できる範囲は月単位で、渡した鍵は取り消せません。${months}の全期間を通じて、このロットの借り手が同一であることを確認できません。`,
