@@ -102,12 +102,13 @@ export function compareLease(
 /** The lease's month in which the file's begins, and the months from then on. */
 type Span = Parameters<typeof compareAmount>[2] & { readonly first: number; readonly months: number };
 
-/** The first month whose rent differs. Steps that count from another rent may not fit a file, which then has the lowest rent. */
+/** The first month whose rent differs. Only steps as they were signed are sure to fit a file. For others it may have the lowest rent. */
 function compareRents(letting: Letting, filed: LeaseTermsJson, { first, months, ...scale }: Span): Difference[] {
   const rents = Array.from({ length: months }, (_, month) => rentAt(letting, first + month));
   const isStepped = rents.some((assets) => assets !== rents[0]);
-  const isRebased = isStepped && (first > 0 || rents[0] !== letting.terms.baseRentAssets);
-  const compared = isRebased && filed.rentSteps === undefined ? [rents.reduce(min)] : rents;
+  const isAsSigned =
+    first === 0 && rents[0] === letting.terms.baseRentAssets && letting.periodCount <= letting.terms.periodCount;
+  const compared = isStepped && !isAsSigned && filed.rentSteps === undefined ? [rents.reduce(min)] : rents;
   const found = compared.flatMap((assets, month) => {
     const fileAssets = steppedRent(BigInt(filed.baseRentAssets), filed.rentSteps, month);
     const field = month === 0 ? "rent" : `rent[${month}]`;

@@ -290,7 +290,7 @@ describe("the loan on a leased lot", () => {
       const filed = deal.leases[0]!;
       expect(compare(filed), `round ${round}: ${JSON.stringify(filed)}`).to.deep.equal([]);
       // A lease that has not begun and starts with its base rent must have its steps in the file.
-      if (closing.first === 0 && steps[0]?.fromPeriodIndex === 12) {
+      if (closing.first === 0 && lease.periodCount === periodCount && steps[0]?.fromPeriodIndex === 12) {
         const rent = formatAssets((lease.terms.baseRentAssets * 8n) / 10n, 6);
         expect(compare({ ...filed, rent, steps: [] })[0]?.[0], `round ${round}`).to.equal("rent");
       }
