@@ -192,7 +192,7 @@ describe("the launch of the guide to a first deal, on a public chain", function 
     );
     writeCards(stage.folder, Object.fromEntries(await Promise.all(cards)));
     const relisting = "deploy oracles --oracle-cards cards --dry-run";
-    expect(await run(DEPLOYER, relisting)).to.match(/the appointment has to wait.*add --accept-unbonded-oracles/);
+    expect(await refusal(DEPLOYER, relisting)).to.match(/The appointment has to wait.*add --accept-unbonded-oracles/);
     await run(DEPLOYER, `${relisting} --accept-unbonded-oracles`);
     await postBond(NEWCOMER.address);
     expect(await refusal(DEPLOYER, line)).to.contain("first send that much");

@@ -27,7 +27,7 @@ import { checkFolder } from "./system.ts";
 const SET_CONFIG = INTERFACES.telemetry.getFunction("setConfig");
 const CARD_FIELDS = ["name", "gasAddress", "url", "peerUrl"] as const;
 const AFTER_BONDS =
-  "When the warning's cause is gone, run this command again. It then writes the file that appoints the oracles.";
+  "When each new oracle has its bond, run this command again. It then writes the file that appoints the oracles.";
 
 /** How the wanted oracles differ from the chain's signers and from the list. */
 interface Changes {
@@ -63,7 +63,7 @@ export async function changeOracles(flags: OracleFlags, command: Command): Promi
     const turns = await turnsOf(governance, assignments, flags).catch((error: unknown) => {
       // A newcomer posts its bond after it has got the list, so only its appointment waits.
       if (!(error instanceof Refusal) || error.code !== "Loss_NotAccepted") throw error;
-      say(`Warning: the appointment has to wait. ${String(error.facts["en"])}`);
+      say(`The appointment has to wait. ${String(error.facts["en"])}`);
       return undefined;
     });
     const funded = flags.fund === undefined ? [] : await fundNewKeys(context, flags, wanted, flags.fund);
@@ -90,7 +90,7 @@ export async function changeOracles(flags: OracleFlags, command: Command): Promi
       ...steps.map((step, index) => `${index + 1}. ${step}`),
       ...(isDryRun ? [DRY_RUN] : []),
     ];
-    return { json, lines };
+    return { json, lines, isAmiss: turns === undefined };
   });
 }
 

@@ -167,9 +167,9 @@ describe("rackbond deploy oracles, with real money before the hand-over", functi
       const cards = keys.map(async (key, n) => [`${n}.json`, await cardOf(key, `f${n}`, { chainId })] as const);
       writeCards(stage.folder, Object.fromEntries(await Promise.all(cards)));
     };
-    const run = async (line: string) => {
+    const run = async (line: string, code = 0) => {
       const ended = await stage.run(`deploy ${line} --oracle-cards cards --json`.split(" "));
-      expect(ended.code, ended.said).to.equal(0);
+      expect(ended.code, ended.said).to.equal(code);
       return ended;
     };
     await stage.fund(DEPLOYER.address, 10n);
@@ -181,7 +181,7 @@ describe("rackbond deploy oracles, with real money before the hand-over", functi
     const newcomer = new Wallet(id("oracle e"));
     await fileCards(ORACLES.with(0, newcomer));
 
-    const { result, said } = await run("oracles");
+    const { result, said } = await run("oracles", 1);
     expect(result).to.deep.include({ isComplete: false, toSign: [] });
     expect(String(result["steps"])).to.match(/rackbond oracle bond.*run this command again/);
     expect(said).to.contain("add --accept-unbonded-oracles");
