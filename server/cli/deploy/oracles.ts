@@ -27,7 +27,7 @@ import { checkFolder } from "./system.ts";
 const SET_CONFIG = INTERFACES.telemetry.getFunction("setConfig");
 const CARD_FIELDS = ["name", "gasAddress", "url", "peerUrl"] as const;
 const AFTER_BONDS =
-  "When each new oracle has its bond, run this command again. It then writes the file that appoints the oracles.";
+  "When each new oracle has its bond and that can be checked, run this command again. It then writes the file that appoints the oracles.";
 
 /** How the wanted oracles differ from the chain's signers and from the list. */
 interface Changes {

@@ -1,4 +1,5 @@
 import { min } from "../../protocol/bigints.ts";
+import { NO_NOTICE_SEC } from "../../protocol/leaseTerms.ts";
 import { areStepsGentle } from "../../protocol/leasing/rentSteps.ts";
 import { DAY_SEC, YEAR_SEC } from "../../protocol/seconds.ts";
 import { BPS } from "../../protocol/units.ts";
@@ -192,12 +193,12 @@ function aboutOf(
   { first }: Closing,
   isLowered: boolean,
 ): string {
-  const { minPeriodCount, purchaseAssets } = lease.terms.exit;
+  const { minPeriodCount, noticeSec, purchaseAssets } = lease.terms.exit;
   const firmUntil = dayOf(Number(periodStartAt(lease, minPeriodCount)));
   return [
     `The operator of lot ${lotId} borrows against it and months ${first + 1} to ${lease.periodCount} of lease ${leaseId}.`,
     !isRated && "The lessee is unrated or related, so its rent does not raise the collateral's value on the chain.",
-    minPeriodCount < lease.periodCount && `The lessee may leave from ${firmUntil}.`,
+    minPeriodCount < lease.periodCount && noticeSec < NO_NOTICE_SEC && `The lessee may leave from ${firmUntil}.`,
     purchaseAssets > 0n &&
       `The lessee may buy the lot for ${groupedOf(purchaseAssets / 10n ** BigInt(currency.decimals - 6))} ${currency.code} from ${firmUntil}. That price then replaces the lot and its rent.`,
     isLowered && "The rent changes in steps, and is written at its lowest.",

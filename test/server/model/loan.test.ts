@@ -306,6 +306,19 @@ describe("the loan on a leased lot", () => {
       .and.not.contain("may leave");
   });
 
+  it("counts such an option if the lessee can renew, and then buy", () => {
+    const renewal = { renewalPeriodCount: 12, renewalRentBps: 9_000n };
+    const { file } = largestLoan(
+      lotWith({ exit: { ...EXIT, ...renewal, minPeriodCount: 36, purchaseAssets: 1_000n * USD } }),
+    );
+    expect(economyOf(parseDeal("loan", file).content).leases[0]!.strike).to.be.within(0.001, 0.1);
+  });
+
+  it("tells of no exit if the lessee can give no notice", () => {
+    const { file } = largestLoan(lotWith({ exit: { ...EXIT, noticeSec: BigInt(NO_NOTICE_SEC) } }));
+    expect(parseDeal("loan", file).content.about).not.to.contain("may leave");
+  });
+
   it("says that its cover needs a lessee who stays, and that the credit report's does not", () => {
     expect(sheetOf(lotWith(), "2027-01-01").terms.join())
       .to.contain("If the lessee stays, this loan has a debt service cover")
