@@ -87,6 +87,7 @@ describe("dialogs beside a false API", function () {
     await rename(page, stage.funding, fake);
     await page.goto(`/operator/financing?lot=${lotId}`);
     await page.getByLabel("Amount to draw", { exact: true }).fill("60000");
+    await page.getByRole("radio", { name: "The lot's operator" }).check();
     await button(page, "Draw").click();
     await expectRefused(page);
   });
@@ -95,6 +96,7 @@ describe("dialogs beside a false API", function () {
     const page = await as(stage.job.world.cast.sponsor);
     await page.goto(`/operator/financing?lot=${lotId}`);
     await page.getByLabel("Amount to draw", { exact: true }).fill("60000");
+    await page.getByRole("radio", { name: "The lot's operator" }).check();
     await button(page, "Draw").click();
     await page.getByRole("dialog").getByRole("button", { name: CONFIRM }).waitFor();
   });
