@@ -28,6 +28,8 @@ import { appointStaff } from "./staffOffices.ts";
 
 const MODEL = { model: "Demo GPU", tdpW: 700 };
 const NOTICE_SEC = 20 * DAY_SEC;
+/** A visitor may give the lessee any rating, and one below the file's grade would refuse the deal that waits. */
+const WORST_GRADE = 7;
 
 /** The files of the simulated dispute. */
 export const DISPUTE_FILES = {
@@ -60,7 +62,7 @@ async function openDeals(scene: Scene): Promise<void> {
   const applications = await applicationsOf(scene);
   if (!applications.some(({ sponsor }) => sponsor === partyOf(scene, "Purchaser").address)) await openFacility(scene);
   if (!applications.some((one) => isLeftToStaff(scene, one) && one.closing === null))
-    await submit(scene, await namedParty(scene, "Applicant"), "Rackbond Five");
+    await submit(scene, await namedParty(scene, "Applicant"), "Rackbond Five", WORST_GRADE);
 }
 
 /** A party with gas and a name. */
@@ -73,13 +75,13 @@ async function namedParty(scene: Scene, name: string): Promise<Wallet> {
 }
 
 /** Submits a deal, and takes it as far as the issuer. `advance` lets the simulated parties take the next stage. */
-async function submit(scene: Scene, sponsor: Wallet, title: string) {
+async function submit(scene: Scene, sponsor: Wallet, title: string, bucket = 0) {
   const { cast, provider } = scene;
   const [lessee, operator] = [await namedParty(scene, "AI Lab"), cast.operator.address];
   const template = dealTemplate(dayOf((await headAt(provider)) + NOTICE_SEC));
   const lot = template.lots[0]!;
   // At this rent the lot is worth less than its cost, so each grade gives another value.
-  const lease = { ...lot.lease, lessee: "Demo AI Lab", rentPerGpuHour: "1.75", bucket: 0 };
+  const lease = { ...lot.lease, lessee: "Demo AI Lab", rentPerGpuHour: "1.75", bucket };
   const deal = JSON.stringify({
     ...template,
     name: title.toLowerCase().replace(" ", "-"),
