@@ -30,7 +30,12 @@ export function leaseTermsOf(deal: Deal, lease: DealLease, place: LeasePlace): L
   const rentSteps = (lease.steps ?? []).map(({ fromMonth, rentBps }) => ({ fromPeriodIndex: fromMonth, rentBps }));
   const lastRentAssets = (optionRentOf(deal, lease) * BigInt(unitsOf("1"))) / amountOf(deal, "1");
   const { months: renewalPeriodCount = 0, rentBps: renewalRentBps = 0 } = lease.renewal ?? {};
-  const purchaseAssets = BigInt(unitsOf(lease.purchase));
+  const { minPeriodCount, noticeSec, ...prices } = makeFirmExit({
+    periodCount: lease.months,
+    renewalPeriodCount,
+    purchaseAssets: BigInt(unitsOf(lease.purchase)),
+    lastRentAssets,
+  });
   return {
     lotId: String(place.lotId),
     lessee: place.lessee,
@@ -52,9 +57,11 @@ export function leaseTermsOf(deal: Deal, lease: DealLease, place: LeasePlace): L
       depositAssets: unitsOf(lease.deposit),
     },
     exit: {
-      ...makeFirmExit({ periodCount: lease.months, renewalPeriodCount, purchaseAssets, lastRentAssets }),
+      minPeriodCount,
+      noticeSec,
       renewalPeriodCount,
       renewalRentBps,
+      ...prices,
       ...(lease.exit && {
         minPeriodCount: lease.exit.firmMonths,
         noticeSec: lease.exit.noticeDays * DAY_SEC,
