@@ -159,6 +159,7 @@ describe("a folder whose processes are killed", function () {
       (running = rackbond(["trial", verb, folder], {
         CLOCK_FILE: join(root, "clock"),
         NODE_OPTIONS: `--import ${import.meta.resolve("../worlds/shiftedClock.ts")}`,
+        RACKBOND_AGENT_EXPORTER: join(root, "nvidia-smi"),
       }));
     before(async () => {
       folder = join(root, "trial");
@@ -178,6 +179,7 @@ describe("a folder whose processes are killed", function () {
       const head = await kill("of the parent only");
       expect(existsSync(join(folder, "deployment.json"))).to.equal(false);
       await trial("prepare").output();
+      expect(running.transcript()).to.match(/no exporter shows a GPU, so \S+deal\.json has 8/);
       await trial("start").ready(/the trial runs/);
       await check(head, files, passHour);
     });

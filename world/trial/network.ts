@@ -136,3 +136,19 @@ export function startCommand(
     listens: () => ready(undefined, Infinity).then(Boolean, () => false),
   };
 }
+
+/** The number of GPUs that `rackbond agent enrol` lists with the caller's exporter settings; 0 if it fails. */
+export async function countHostGpus(trial: Trial): Promise<number> {
+  const exporter = Object.entries(process.env).filter(([name]) => name.startsWith("RACKBOND_AGENT_EXPORTER"));
+  const { code, out } = await launch([process.execPath, PROGRAM, "agent", "enrol"], {
+    variables: { ...Object.fromEntries(exporter), ...agentFilesOf(trial) },
+    hasChannel: true,
+  }).ended;
+  return code === 0 ? out.trimEnd().split("\n").length - 1 : 0;
+}
+
+/** The settings that name the agent's key and folder. */
+export const agentFilesOf = (trial: Trial) => ({
+  RACKBOND_AGENT_KEY: `pem:${trial.at("node.pem")}`,
+  RACKBOND_AGENT_DATA: trial.at("agent"),
+});

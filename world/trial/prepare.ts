@@ -20,11 +20,12 @@ import { gateCredential, signCredential } from "../../server/wording/papers/cred
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 import { LOCAL_CHAIN_ID } from "../chain.ts";
 import { SETTINGS_FILE, addressOf, openOrMakeTrial, urlOf, type Trial } from "./folder.ts";
-import { HEAD_START_SEC, startCommand, startTrialChain } from "./network.ts";
+import { HEAD_START_SEC, agentFilesOf, countHostGpus, startCommand, startTrialChain } from "./network.ts";
 
 // Prepares a trial network: keys, a chain with the contracts, a site, an investor with money, and a small deal.
 
 const MODEL = { name: "NVIDIA H100 80GB HBM3", tdpW: 700 };
+const USUAL_GPU_COUNT = 8;
 
 /** Prepares the folder, or finishes that, and returns the settings as lines for a shell. */
 export async function prepareTrial(folder: string, say: (line: string) => void): Promise<string> {
@@ -65,7 +66,11 @@ export async function prepareTrial(folder: string, say: (line: string) => void):
   } finally {
     await closing.close();
   }
-  writeFileSync(trial.at("deal.json"), `${JSON.stringify(smallDeal(), null, 2)}\n`);
+  // `facility` refuses a lot that has another number of GPUs than the file.
+  const gpuCount = await countHostGpus(trial);
+  if (gpuCount === 0)
+    say(`no exporter shows a GPU, so ${trial.at("deal.json")} has ${USUAL_GPU_COUNT}; set its gpuCount to your host's`);
+  writeFileSync(trial.at("deal.json"), `${JSON.stringify(smallDeal(gpuCount || USUAL_GPU_COUNT), null, 2)}\n`);
   const settings = settingsOf(trial, deployment);
   replaceFileSync(trial.at(SETTINGS_FILE), settings);
   say(`${trial.at()} is prepared; start it with: rackbond trial start ${folder}`);
@@ -101,7 +106,7 @@ async function admitHolder(deployer: Wallet, gate: Contracts["gate"], holder: st
 }
 
 /** A shipped loan cut down to one host, which begins in four to eight weeks. */
-function smallDeal(): object {
+function smallDeal(gpuCount: number): object {
   const file = join(import.meta.dirname, "../../simulate/deals/crusoe-2023.json");
   const shipped = JSON.parse(readFileSync(file, "utf8")) as { lots: [object]; classes: [object] };
   const now = new Date(Date.now());
@@ -110,10 +115,11 @@ function smallDeal(): object {
     ...shipped,
     name: "trial",
     title: "Trial",
-    about: "One host of eight GPUs, for a trial network.",
+    about: "One host, for a trial network.",
     startOn,
-    lots: [{ ...shipped.lots[0], name: "one host", gpuCount: 8, cost: "240000", evidenceClass: 1 }],
-    classes: [{ ...shipped.classes[0], target: "130000" }],
+    lots: [{ ...shipped.lots[0], name: "one host", gpuCount, cost: "240000", evidenceClass: 1 }],
+    // The lot is up to two months old at the start. At the shipped coupon, the loan would then have a gap.
+    classes: [{ ...shipped.classes[0], target: "130000", couponBps: 600 }],
     residual: { target: "120000" },
     reserve: { target: "10000", initial: "10000" },
     fees: [],
@@ -129,8 +135,7 @@ function settingsOf(trial: Trial, { chainId, addresses }: Deployment): string {
     RACKBOND_ORACLE_URLS: oracleUrls,
     RACKBOND_GAS_KEY: `plain:${keys.operator}`,
     AUDITOR_KEY: `plain:${keys.auditor}`,
-    RACKBOND_AGENT_KEY: `pem:${trial.at("node.pem")}`,
-    RACKBOND_AGENT_DATA: trial.at("agent"),
+    ...agentFilesOf(trial),
     RACKBOND_AGENT_NODE_ID: "auto",
     RACKBOND_AGENT_CHAIN_ID: String(chainId),
     RACKBOND_AGENT_TELEMETRY: addresses.telemetry,
