@@ -176,8 +176,8 @@ describe("An order that is financed as a series of facilities", function () {
         [first, [first.lotId]],
         [second, [second.lotId]],
       ]);
-      expect(unpaid[1]).to.be.closeTo(2_635_178, 1_000);
-      expect(lender).to.be.closeTo(-732_892, 1_000);
+      expect(unpaid[1]).to.be.closeTo(2_698_921, 1_000);
+      expect(lender).to.be.closeTo(-791_044, 1_000);
       expect(spv).to.be.closeTo(1_062_865, 1_000);
     });
 
@@ -205,7 +205,7 @@ describe("An order that is financed as a series of facilities", function () {
         [both, [lotId, first.lotId]],
       ]);
       expect(unpaid).to.deep.equal([0, 0]);
-      expect(lender).to.be.closeTo(2_299_175, 1_000);
+      expect(lender).to.be.closeTo(2_305_617, 1_000);
     });
   });
 });

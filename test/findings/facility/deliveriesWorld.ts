@@ -141,11 +141,15 @@ export async function deliveriesWorld() {
     }
   };
 
-  /** The stranger buys a lot on the first day on which it costs at most this part of its book value. */
+  /**
+   * The stranger looks every fourth day, and buys a lot once it costs at most this part of its book value. A daily turn
+   * of the keeper would come within seconds of the end of each 30-day auction, so the machine's speed would decide on
+   * which day the next one starts.
+   */
   const bid = async ({ facility }: Awaited<ReturnType<typeof raise>>, lotId: bigint, percent = 100n) => {
     await asset.connect(w.stranger).approve(facility, MaxUint256);
     const bidAssets = async () => ((await w.valuation.bookAssets(lotId)) * percent) / 100n;
-    while ((await facility.auctionPriceAssets(lotId)) > (await bidAssets())) await w.pass(1);
+    while ((await facility.auctionPriceAssets(lotId)) > (await bidAssets())) await w.pass(4);
     await facility.connect(w.stranger).buy(lotId, MaxUint256);
   };
 
