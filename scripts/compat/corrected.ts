@@ -21,6 +21,8 @@ const CORRECTED: readonly (readonly [string, RegExp])[] = [
   // The vault is no module, and no text names it.
   ["0.10.0", /^\/v1\/summary\.json\.usedModules\.(?:length was \d, is \d|\d was "vault", is undefined)$/],
   ["0.10.0", /\.otherwise\.en was "[^"]*vault[^"]*", is "/],
+  // The renewal of levels 3 and 4 reads the lot's list, so its command names the portal.
+  ["0.10.0", /^deadlines\.evidence\/\d+\/[34]\.command\.length was 8, is 10$/],
 ];
 
 /** The differences from the answers of a version that nothing explains. A commit counts as older than all. */
