@@ -98,7 +98,7 @@ describe("the manual's site, built", function () {
     it("finds a word, and opens its section", async () => {
       await page.goto(`${ADDRESS}index.html`, { waitUntil: "networkidle" });
       await page.getByRole("button", { name: "Search" }).click();
-      await page.getByRole("searchbox").fill("liquidation");
+      await page.getByRole("searchbox").fill("depositors");
       await page.locator('.result[href*="rules/capital"]').first().click();
       await page.waitForURL(/rules\/capital\.html#./);
       await page.locator(`[id="${new URL(page.url()).hash.slice(1)}"]`).waitFor();
