@@ -16,6 +16,7 @@ import { hardhatNetwork, type HardhatNetwork } from "../../server/cli/deploy/har
 import { readState } from "../../server/cli/deploy/state.ts";
 import { FROM_KEYSTORE } from "../../server/cli/gasKey.ts";
 import { reportFailure, throwing } from "../../server/cli/runProgram.ts";
+import { shellWord } from "../../server/protocol/shellWord.ts";
 import { argumentsOf, type TaskOptions } from "./options.ts";
 
 // `hardhat deploy`: runs `rackbond deploy` on Hardhat's network, and fills in what a local chain needs.
@@ -93,7 +94,7 @@ async function deployToNode(name: string, options: TaskOptions, hre: HardhatRunt
   mkdirSync(dirname(files.deployment), { recursive: true });
   await runCommand({ ...network, chainId, key }, { ...options, ...files });
   if (!("dryRun" in options))
-    say(`In a clone: npm run rackbond -- deploy verify --network ${name} --deployment ${files.deployment}`);
+    say(`In a clone: npm run rackbond -- deploy verify --network ${name} --deployment ${shellWord(files.deployment)}`);
 }
 
 async function runCommand({ url, chainId, key }: HardhatNetwork, options: TaskOptions): Promise<void> {

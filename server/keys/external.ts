@@ -8,6 +8,7 @@ import { Signature, computeAddress, recoverAddress } from "ethers";
 import { Failure, codeOf } from "../base/failure.ts";
 import { hexOf, type Hex } from "../protocol/bytes.ts";
 import { keccak256 } from "../protocol/keccak.ts";
+import { shellWord } from "../protocol/shellWord.ts";
 import type { KeySigner } from "./key.ts";
 
 /** A secp256k1 key that is kept outside this program, in a key management service or a hardware module. */
@@ -51,7 +52,7 @@ export async function moduleSigner(file: string): Promise<KeySigner> {
   if (found === undefined || !found.isFile())
     throw new Failure("Key_Unreadable", `${what} is not a file; check the path`);
   if (process.getuid !== undefined && (found.mode & 0o022) !== 0)
-    throw new Failure("Key_FileOpen", `other users can change ${what}; run: chmod go-w ${file}`);
+    throw new Failure("Key_FileOpen", `other users can change ${what}; run: chmod go-w ${shellWord(file)}`);
   const signer = await withoutMessages(`${what} could not be opened`, async () => {
     const { default: open } = (await import(pathToFileURL(resolve(file)).href)) as {
       default: () => Promise<DigestSource>;

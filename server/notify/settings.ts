@@ -9,6 +9,7 @@ import { readSettingsFile } from "../base/jsonFile.ts";
 import { isOpenToOthers, readSecret } from "../keys/secrets.ts";
 import { outboundUrl } from "../base/outbound.ts";
 import { strict } from "../protocol/schemaTypes.ts";
+import { shellWord } from "../protocol/shellWord.ts";
 import { ROLE_FILTERS, type RoleFilter } from "../schemas/deadlines.ts";
 import type { Target } from "../status/checks.ts";
 import { typedAddress } from "../wording/typedAddress.ts";
@@ -229,7 +230,7 @@ export function readNotifySettings(
   return {
     warning:
       hasSecrets && isOpen
-        ? `other users can read ${file}, and addresses of webhooks and nodes are often secret; run: chmod 600 ${file}`
+        ? `other users can read ${file}, and addresses of webhooks and nodes are often secret; run: chmod 600 ${shellWord(file)}`
         : undefined,
     watched: {
       api,

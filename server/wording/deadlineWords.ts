@@ -1,5 +1,5 @@
-import { shellWord } from "../protocol/compute/ssh.ts";
 import { printable } from "../protocol/printable.ts";
+import { shellWord } from "../protocol/shellWord.ts";
 import type { Deadline } from "../schemas/deadlines.ts";
 
 // The words around a deadline that the portal, the command, the notices and the calendar share.

@@ -33,7 +33,7 @@ export async function firstReading(program: readonly [string, ...string[]], fold
   const oracle = await startOracle(() => "take", nowMs);
   const env = {
     PATH: process.env["PATH"] ?? "",
-    NODE_OPTIONS: `--require=${clock}`,
+    NODE_OPTIONS: `--require=${JSON.stringify(clock)}`,
     RACKBOND_AGENT_EXPORTER: exporter.url,
     RACKBOND_AGENT_HOSTNAME: "gpu-a-01",
     RACKBOND_AGENT_KEY: `pem:${join(folder, "node.pem")}`,

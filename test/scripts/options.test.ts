@@ -54,7 +54,7 @@ describe("command line of a run", () => {
       ["surplus"],
     ];
     it("refuse each bad value by its name, and end with 1", () => {
-      const module = join(import.meta.dirname, "../../world/options.ts");
+      const module = import.meta.resolve("../../world/options.ts");
       const program = `
         const { readOptions } = await import(${JSON.stringify(module)});
         process.exit = (code) => { throw code; };

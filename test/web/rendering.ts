@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 
 import { build } from "vite";
 
@@ -61,7 +62,7 @@ export async function buildPortal<Exports>(source: string): Promise<Exports & Dr
       emptyOutDir: true,
     },
   });
-  return (await import(join(outDir, "portal.mjs"))) as Exports & Drawing;
+  return (await import(pathToFileURL(join(outDir, "portal.mjs")).href)) as Exports & Drawing;
 }
 
 /** The words of a page. A bar stands between blocks, cells and buttons. */

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { expect } from "chai";
 import { build } from "vite";
 import { ROOT } from "../architecture/project.ts";
@@ -45,7 +46,7 @@ describe("portal: a wallet's failure, where the visitor clicked", () => {
       build: { ssr: true, outDir, emptyOutDir: true, rolldownOptions: { input: { failure: ENTRY } } },
     });
     Object.defineProperty(globalThis, "localStorage", { configurable: true, value: { getItem: () => language } });
-    ({ draw } = (await import(join(outDir, "failure.js"))) as { draw: typeof draw });
+    ({ draw } = (await import(pathToFileURL(join(outDir, "failure.js")).href)) as { draw: typeof draw });
   });
   after(() => {
     if (stored === undefined) Reflect.deleteProperty(globalThis, "localStorage");

@@ -61,7 +61,7 @@ export async function startMonitorWorld(fromAt: number, stepSec = 60) {
   const started: Running[] = [];
   let scrapeAt = fromAt + 7;
   const run = (...args: string[]) => {
-    const shifted = ["--import", join(import.meta.dirname, "shiftedClock.ts")];
+    const shifted = ["--import", import.meta.resolve("./shiftedClock.ts")];
     started.push(launch([process.execPath, ...shifted, PROGRAM, "monitor", ...args], { folder, variables }));
     return started.at(-1)!;
   };

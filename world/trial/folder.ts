@@ -6,6 +6,7 @@ import { Wallet, hexlify, randomBytes } from "ethers";
 import { replaceFileSync } from "../../server/base/disk.ts";
 import { Failure } from "../../server/base/failure.ts";
 import { freePort, isFree } from "../../server/base/freePort.ts";
+import { shellWord } from "../../server/protocol/shellWord.ts";
 
 // The folder of a trial network: its keys and ports, and where its files lie.
 
@@ -61,7 +62,10 @@ export async function openOrMakeTrial(folder: string): Promise<Trial> {
 /** The trial in a folder that is prepared. */
 export function openTrial(folder: string): Trial {
   if (!existsSync(join(folder, SETTINGS_FILE)))
-    throw new Failure("Config_Missing", `${folder} has no trial; make one with: rackbond trial prepare ${folder}`);
+    throw new Failure(
+      "Config_Missing",
+      `${folder} has no trial; make one with: rackbond trial prepare ${shellWord(folder)}`,
+    );
   return trialIn(folder);
 }
 

@@ -18,6 +18,7 @@ import { contractsAt, send, type Contracts } from "../../server/protocol/contrac
 import { parseDeployment, type Deployment } from "../../server/protocol/deployment.ts";
 import { gateCredential, signCredential } from "../../server/wording/papers/credential.ts";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
+import { shellWord } from "../../server/protocol/shellWord.ts";
 import { LOCAL_CHAIN_ID } from "../chain.ts";
 import { SETTINGS_FILE, addressOf, openOrMakeTrial, urlOf, type Trial } from "./folder.ts";
 import { HEAD_START_SEC, agentFilesOf, countHostGpus, startCommand, startTrialChain } from "./network.ts";
@@ -73,7 +74,7 @@ export async function prepareTrial(folder: string, say: (line: string) => void):
   writeFileSync(trial.at("deal.json"), `${JSON.stringify(smallDeal(gpuCount || USUAL_GPU_COUNT), null, 2)}\n`);
   const settings = settingsOf(trial, deployment);
   replaceFileSync(trial.at(SETTINGS_FILE), settings);
-  say(`${trial.at()} is prepared; start it with: rackbond trial start ${folder}`);
+  say(`${trial.at()} is prepared; start it with: rackbond trial start ${shellWord(folder)}`);
   return settings;
 }
 

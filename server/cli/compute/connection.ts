@@ -11,13 +11,13 @@ import {
   addressOf,
   bastionIn,
   causeIn,
-  shellWord,
   SIMULATED_HOST,
   ticketsIn,
   UNATTENDED,
   type Login,
 } from "../../protocol/compute/ssh.ts";
 import type { PublicDeployment } from "../../protocol/deployment.ts";
+import { shellWord } from "../../protocol/shellWord.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 
 // Reaches the hosts of an allocation with OpenSSH's own client. Each allocation gets an ssh configuration, which also

@@ -3,6 +3,7 @@ import type { DSAEncoding } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { Worker } from "node:worker_threads";
 
@@ -302,7 +303,7 @@ async function withFleet(options: MeasureOptions, print: Print, work: (bench: Be
     const fromMs = performance.now();
     const { nodes, boards, lots } = options;
     const args = [folder, nodes, boards, lots, EPOCH, DOMAIN].map(String);
-    const maker = new URL("make.ts", import.meta.url).pathname;
+    const maker = fileURLToPath(new URL("make.ts", import.meta.url));
     await promisify(execFile)(process.execPath, [maker, ...args]);
     print({
       measure: "input",

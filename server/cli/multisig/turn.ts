@@ -1,4 +1,5 @@
 import type { CallStep } from "../../actions/action.ts";
+import { shellWord } from "../../protocol/shellWord.ts";
 import { indented } from "../printer.ts";
 
 /** What the signers of an account have to do next, and what follows then. */
@@ -59,6 +60,5 @@ function batchLines({ from, calls = [], safeFile, runAgain, nextCommand }: Turn)
 
 /** A command as a shell takes it. */
 export function commandLine(...words: string[]): string {
-  const quoted = (word: string) => (/^[\w,./:@-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);
-  return ["rackbond", ...words.map(quoted)].join(" ");
+  return ["rackbond", ...words.map(shellWord)].join(" ");
 }

@@ -11,6 +11,7 @@ import { readNotifySettings, type NotifyDefaults, type NotifySettings } from "..
 import { startWatch } from "../../notify/watch.ts";
 import { CARD_FILE, readFolderSettings } from "../../oracle/folder.ts";
 import { storedCard } from "../../oracle/prepareFolder.ts";
+import { shellWord } from "../../protocol/shellWord.ts";
 import { printResult, wholeNumber } from "../commandContext.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { withFolder } from "../folderOption.ts";
@@ -100,7 +101,10 @@ function readDefaults(folder: string): NotifyDefaults {
   const { api } = readFolderSettings(folder)!;
   const card = storedCard(folder);
   if (api === undefined && card === undefined)
-    throw new Failure("Config_Card", `${folder} has no ${CARD_FILE}; make it with \`rackbond oracle init ${folder}\``);
+    throw new Failure(
+      "Config_Card",
+      `${folder} has no ${CARD_FILE}; make it with \`rackbond oracle init ${shellWord(folder)}\``,
+    );
   return {
     api: api?.["RACKBOND_PUBLIC_URL"]?.toString(),
     network: {

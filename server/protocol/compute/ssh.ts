@@ -1,4 +1,5 @@
 import { printable } from "../printable.ts";
+import { shellWord } from "../shellWord.ts";
 import { sshKeyIn } from "./sshKey.ts";
 
 // How a buyer reaches a host: through the seller's bastion, with both host keys pinned. A seller can write anything
@@ -110,11 +111,6 @@ export function causeIn(fault: string): string {
 }
 
 const USUAL_IDENTITY = "~/.ssh/id_ed25519";
-
-/** A word for a POSIX shell. */
-export function shellWord(text: string): string {
-  return /^[\w@+=:,./~-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
-}
 
 /** A line for a POSIX shell that prints the tickets of a key. It needs OpenSSH 8.5 or later, and writes no file. */
 export function ticketsLine(bastion: Login, identityFile = USUAL_IDENTITY): string {

@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 
 import type * as Nodes from "../../../server/agent/node.ts";
@@ -21,9 +22,13 @@ const gpus = Array.from({ length: +gpuCount }, (_, index) => ({ index, hostname:
 const print = (line: string) => void process.stdout.write(`${line}\n`);
 
 async function measure(root: string, url: string) {
-  const { startNode } = (await import(join(root, "server/agent/node.ts"))) as typeof Nodes;
-  const { openPrometheus } = (await import(join(root, "server/agent/prometheus.ts"))) as typeof Pulls;
-  const { readScrape } = (await import(join(root, "server/protocol/telemetry/scrape.ts"))) as typeof Scrapes;
+  const { startNode } = (await import(pathToFileURL(join(root, "server/agent/node.ts")).href)) as typeof Nodes;
+  const { openPrometheus } = (await import(
+    pathToFileURL(join(root, "server/agent/prometheus.ts")).href
+  )) as typeof Pulls;
+  const { readScrape } = (await import(
+    pathToFileURL(join(root, "server/protocol/telemetry/scrape.ts")).href
+  )) as typeof Scrapes;
   const before = process.cpuUsage();
   const hosts = [...pagesOf(gpus, 8)].map((own, place) => {
     const deviceIndex = new Map(own.map(({ index }) => [uuidOf(index), index]));

@@ -24,7 +24,7 @@ async function openStage(build: string, fromHour: number) {
   const text = (name: string) => readFileSync(path(name), "utf8");
   const run = (line: string) => world.run(...line.split(" ")).output();
   const runOlder = (line: string) => {
-    const node = [process.execPath, "--import", join(import.meta.dirname, "../../worlds/shiftedClock.ts")];
+    const node = [process.execPath, "--import", import.meta.resolve("../../worlds/shiftedClock.ts")];
     const command = [...node, resolve(build, "server/cli/rackbond.ts"), "monitor", ...line.split(" ")];
     const running = launch(command, { folder: world.folder, variables: { CLOCK_FILE: path("clock") } });
     closing.add(() => running.stop());

@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { chmodSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 
 import { expect } from "chai";
 
@@ -100,7 +101,7 @@ describe("running agent", () => {
     ];
     const urls = oracles.map(({ url }) => url).join(",");
     const start = () => {
-      const file = new URL("child.ts", import.meta.url).pathname;
+      const file = fileURLToPath(new URL("child.ts", import.meta.url));
       const args = [file, folder, `${exporter.url}/metrics`, urls, clockFile];
       const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
       closing.push(() => end(child, "SIGKILL"));

@@ -170,7 +170,7 @@ describe("a rental that does not go as it was paid", function () {
       await send(s.marketOf(s.bob).refundAllocation(2));
       const clock = join(s.folder, "clock.cjs");
       writeFileSync(clock, 'const { now } = Date; process.on("SIGUSR2", () => (Date.now = () => now() + 601_000));');
-      const said = startWatch({ NODE_OPTIONS: `--require ${clock}` });
+      const said = startWatch({ NODE_OPTIONS: `--require ${JSON.stringify(clock)}` });
       await said(`ALERT: its series ends early, at ${textOf(9)}`);
       await s.reach(hour(4));
       await said(`ALERT: the portal has not measured the hour from ${textOf(1)}`);
