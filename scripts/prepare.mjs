@@ -8,7 +8,7 @@ import { delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
-const node24 = join(root, "node_modules", "node", "bin", "node");
+const node24 = join(root, "node_modules", ".bin", "node");
 
 // These describe the npm that packs. The npm that setup starts must not inherit them: it would pack again, or install
 // elsewhere, or install nothing.

@@ -5,6 +5,8 @@
 //   --no-portal      does not build the portal
 //   --no-mocks       leaves the contracts that only tests use out of the first build
 //   --keep-packages  completes an install that npm has finished by itself, instead of repeating it
+// Each script of package.json calls this itself, because npm skips `pre` scripts under ignore-scripts. The script then
+// names Node by its path, because the shell remembers the `node` that it found before the install.
 // Plain JavaScript without packages, for Node 20, 22 and 24. What it says goes to standard error.
 
 import { spawn, spawnSync } from "node:child_process";
@@ -189,7 +191,22 @@ async function installIn(folder, command, args, path) {
   if (!ok) throw explain("the packages could not be installed", output);
 }
 
+const NO_NODE_24 =
+  "Rackbond needs Node 24, and npm skips the install script that brings it while ignore-scripts is set.\n" +
+  "  Remedy: use Node 24, which needs no install script, or allow them once: npm_config_ignore_scripts=false node scripts/setup.mjs";
+
+/** Puts the user's own Node in the place of the one that a skipped install script would have brought. */
+function linkOwnNode() {
+  const env = { ...process.env, PATH: outerPath };
+  const { stdout } = spawnSync("node", ["--print", "process.execPath"], { cwd: root, env, encoding: "utf8" });
+  mkdirSync(bin, { recursive: true });
+  rmSync(join(bin, "node"), { force: true });
+  symlinkSync(stdout.trim(), join(bin, "node"));
+}
+
 async function installPackages() {
+  const hasOwnNode = nodeMajor(outerPath) === 24;
+  if (!hasOwnNode && process.env.npm_config_ignore_scripts === "true") throw new SetupError(NO_NODE_24);
   const { dependencies } = JSON.parse(readFileSync(at("package.json"), "utf8"));
   // npm writes this file last. It installs the clone of a git URL before it packs it.
   const isKept =
@@ -207,11 +224,8 @@ async function installPackages() {
   rmSync(installedMarker, { force: true });
   const what = `installing packages${borrowed ? ` through Node ${dependencies.node}` : ""}`;
   await timed(what, () => installIn(root, command, args, path));
-  if (nodeMajor(bin) !== 24)
-    throw new SetupError(
-      "node_modules/.bin/node is not Node 24, because npm did not install the program of the node package.\n" +
-        "  Remedy: allow install scripts (npm config get ignore-scripts), then run it again.",
-    );
+  if (hasOwnNode && nodeMajor(bin) !== 24) linkOwnNode();
+  if (nodeMajor(bin) !== 24) throw new SetupError(NO_NODE_24);
   const evm = await run("node", ["-e", "require('@nomicfoundation/edr')"], innerPath);
   if (!evm.ok)
     throw new SetupError(

@@ -22,8 +22,8 @@ function runWithOwnNode() {
   const node = join(folder, "bin", isWindows ? "node.exe" : "node");
   if (!existsSync(node))
     refuse(
-      `Node ${process.versions.node} is too old, and npm did not run the install script that brings Node 24`,
-      "use Node 24, or run `npm rebuild node` where rackbond is installed; under npm 12, first run `npm install-scripts approve node` there (docs/guide/running/install.md)",
+      `Node ${process.versions.node} is too old, and npm did not run the install script that brings Node 24, as under npm 12 or with ignore-scripts`,
+      "use Node 24, or run `npm rebuild node --ignore-scripts=false` where rackbond is installed; under npm 12, first run `npm install-scripts approve node` there (docs/guide/running/install.md)",
     );
   const child = spawn(node, [fileURLToPath(new URL("child.js", built)), ...process.argv.slice(2)], {
     stdio: ["inherit", "inherit", "inherit", "ipc"],
@@ -42,8 +42,8 @@ function runWithOwnNode() {
 
 if (!existsSync(built))
   refuse(
-    "this copy was not built",
-    "install it again without --ignore-scripts; in a clone, use `npm run rackbond --` (docs/guide/running/install.md)",
+    "this copy was not built, as happens if npm packs it with ignore-scripts",
+    "put npm_config_ignore_scripts=false before `npm pack`, or before the install from a git URL, and install it again; in a clone, use `npm run rackbond --` (docs/guide/running/install.md)",
   );
 // Starting a second Node would take longer than the answer.
 if (process.argv[2] === "--version")

@@ -47,7 +47,7 @@ describe("setup", () => {
   let project: string;
 
   beforeEach(() => {
-    project = mkdtempSync(join(tmpdir(), "rackbond-setup-"));
+    project = mkdtempSync(join(tmpdir(), "rackbond setup é-"));
     for (const folder of ["scripts", "contracts/a", "server/protocol", "web", "tools"])
       mkdirSync(join(project, folder), { recursive: true });
     copyFileSync(new URL("../../scripts/setup.mjs", import.meta.url), join(project, "scripts", "setup.mjs"));
@@ -193,9 +193,9 @@ describe("setup", () => {
 
   it("adds the EVM after npm's own install has left it out, or names the remedy", () => {
     copyFileSync(new URL("../../scripts/prepare.mjs", import.meta.url), join(project, "scripts", "prepare.mjs"));
-    for (const folder of ["node/bin", "@nomicfoundation/edr"])
+    for (const folder of [".bin", "@nomicfoundation/edr"])
       mkdirSync(join(project, "node_modules", folder), { recursive: true });
-    symlinkSync(process.execPath, join(project, "node_modules/node/bin/node"));
+    symlinkSync(process.execPath, join(project, "node_modules/.bin/node"));
     const prepare = (settings = {}) => {
       const env = { PATH: `${join(project, "tools")}:/usr/bin:/bin`, PROJECT: project, NO_NODE: "1", ...settings };
       const { status, stderr } = spawnSync(process.execPath, ["scripts/prepare.mjs"], { cwd: project, env });
@@ -262,6 +262,51 @@ describe("setup", () => {
     }
   });
 
+  describe("if npm runs no install scripts", () => {
+    const SKIPPING = { npm_config_ignore_scripts: "true", NO_NODE: "1" };
+
+    it("goes on with the user's Node 24, and leaves the setting alone", async () => {
+      const { code, said } = await setup(SKIPPING);
+      expect([code, calls()], said).to.deep.equal([0, [`npm ${CI}`, BUILD, "vite build"]]);
+      expect(realpathSync(join(project, "node_modules/.bin/node"))).to.equal(process.execPath);
+      expect(await setup(SKIPPING)).to.deep.equal({ code: 0, said: "" });
+    });
+
+    it("names the setting and the remedy under another Node, if it can before it installs", async () => {
+      tool("node", "#!/bin/sh\necho v22.1.0\n");
+      for (const [settings, made] of [
+        [SKIPPING, []],
+        [{ NO_NODE: "1" }, [`npm ${CI}`]],
+      ] as const) {
+        const { code, said } = await setup(settings);
+        expect([code, calls()]).to.deep.equal([1, made]);
+        expect(said).to.match(/ignore-scripts is set\.\n.*use Node 24.*npm_config_ignore_scripts=false/);
+      }
+    });
+  });
+
+  describe("in the scripts of package.json", () => {
+    const manifest = readFileSync(new URL("../../package.json", import.meta.url), "utf8");
+    const { scripts } = JSON.parse(manifest) as { scripts: Record<string, string> };
+
+    it("comes first in each, because npm may skip pre and post scripts", () => {
+      const names = Object.keys(scripts);
+      expect(names.filter((name) => names.some((one) => [`pre${one}`, `post${one}`].includes(name)))).to.deep.equal([]);
+      const others = Object.entries(scripts).filter(([, line]) => !/^node scripts\/setup\.mjs[\w -]* && /.test(line));
+      expect(others.map(([name]) => name)).to.deep.equal(["prepare"]);
+      expect(Object.values(scripts).filter((line) => /&& (?:exec )?node /.test(line))).to.deep.equal([]);
+    });
+
+    it("is followed by the installed Node, which gets the arguments and the shell's process", () => {
+      tool("node", '#!/bin/sh\nif [ "$1" = scripts/setup.mjs ]; then exec "$REAL_NODE" "$@"; fi\necho v20.20.2\n');
+      write("scripts/start.ts", "console.log(process.pid, process.argv[2]);");
+      const PATH = `${join(project, "node_modules/.bin")}:${join(project, "tools")}:/usr/bin:/bin`;
+      const env = { PATH, PROJECT: project, REAL_NODE: process.execPath };
+      const { pid, stdout } = spawnSync("/bin/sh", ["-c", `${scripts["start"]!} --port`], { cwd: project, env });
+      expect(String(stdout)).to.equal(`${pid} --port\n`);
+    });
+  });
+
   describe("fails with cause and remedy, and is not finished", () => {
     const failures: [string, Record<string, string>, RegExp][] = [
       ["no name resolution", { NPM_ERROR: "code ENOTFOUND" }, /registry cannot be reached \(ENOTFOUND\).*\n.*network/],
@@ -278,7 +323,6 @@ describe("setup", () => {
         { NO_EVM: "1" },
         /did not install the package of the local chain.*\n.*Node 22/,
       ],
-      ["an npm that leaves Node 24 out", { NO_NODE: "1" }, /is not Node 24.*\n.*install scripts/],
       ["a contract that does not compile", { BUILD_ERROR: "ParserError" }, /could not be compiled\.\n {2}ParserError/],
       ["a portal that does not build", { PORTAL_ERROR: "no such word" }, /could not be built\.\n {2}no such word/],
     ];
