@@ -1,6 +1,7 @@
 import { createLocalJWKSet, decodeProtectedHeader, errors, jwtVerify, type JSONWebKeySet, type JWTPayload } from "jose";
 
 import { hexOf, type Hex } from "../protocol/bytes.ts";
+import { catalogued } from "../protocol/hardware/gpuModels.ts";
 import { isUeid, mayShare, namesOf, type Board } from "../protocol/telemetry/boardNames.ts";
 import { canonicalDeviceName, identityAnchor } from "../protocol/telemetry/identity.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
@@ -181,7 +182,8 @@ export function evidenceMadeAt(
 
 /**
  * The chips of NVIDIA's data-centre boards, and the names of the models that are made with each. A chip is the first
- * word of `hwmodel`: "GH100 A01 GSP BROM" is the chip of an H100.
+ * word of `hwmodel`: "GH100 A01 GSP BROM" is the chip of an H100. "GB20X" stands for a whole family of chips. The
+ * evidence does not tell the models of one row apart, so the auditor's inventory must.
  */
 const CHIPS: readonly (readonly [chip: string, models: RegExp])[] = [
   ["GA100", /\bA(100|800|30)\b/],
@@ -189,7 +191,8 @@ const CHIPS: readonly (readonly [chip: string, models: RegExp])[] = [
   ["AD104", /\bL4\b/],
   ["GH100", /\b(G?H(100|200)|H800|H20)\b/],
   ["GB100", /\bG?B(100|200)\b/],
-  ["GB202", /\bRTX PRO 6000\b/],
+  ["GB110", /\bG?B300\b/],
+  ["GB20X", /\bRTX PRO 6000\b/],
 ];
 
 /**
@@ -197,7 +200,8 @@ const CHIPS: readonly (readonly [chip: string, models: RegExp])[] = [
  * model that is not in `CHIPS`.
  */
 export function requireModel(attested: readonly AttestedDevice[], modelName: string, given?: string): void {
-  const chips = CHIPS.flatMap(([chip, models]) => (models.test(modelName) ? [chip] : []));
+  const name = catalogued(modelName)?.name ?? modelName;
+  const chips = CHIPS.flatMap(([chip, models]) => (models.test(name) ? [chip] : []));
   if (chips.length === 0 && given !== undefined) chips.push(given);
   demand(chips.length > 0, "Attestation_UnknownModel", { modelName });
   for (const { ueid, model } of attested) {

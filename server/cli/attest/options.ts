@@ -80,7 +80,7 @@ export function attestOptions(): Command {
     .option("--out <folder>", "folder for the evidence; its hash is the file's name", "evidence")
     .option(
       "--with-inventory",
-      "also attest level 1, with the same evidence; only if you have seen the listed GPUs",
+      "also attest level 1, with the same evidence; only if you have seen the listed GPUs and checked their model",
       false,
     )
     .option(

@@ -13,6 +13,7 @@ import {
   withUeidsInOrder,
   type AttestedDevice,
 } from "../../../server/audit/attestation.ts";
+import { GPU_CATALOGUE } from "../../../server/protocol/hardware/gpuModels.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import { refusalOf } from "../agent/bench.ts";
 import {
@@ -49,6 +50,34 @@ describe("vendor attestation", () => {
     expect(await refused("NVIDIA X9", "GX900")).to.equal("Attestation_OtherModel");
     requireModel(attested, "NVIDIA X9", "GH100");
   });
+
+  const MODELS_BY_CHIP = {
+    GH100: ["H100 80GB HBM3", "H200", "H200 NVL", "H100 PCIe", "H100 NVL", "H800"],
+    GB100: ["B200", "GB200"],
+    GB110: ["GB300", "B300 SXM6 AC"],
+    GB20X: ["Server", "Workstation", "Max-Q Workstation"].map((kind) => `RTX PRO 6000 Blackwell ${kind} Edition`),
+  };
+  for (const [chip, models] of Object.entries(MODELS_BY_CHIP))
+    it(`with the chip ${chip} fits only that chip's models of the catalogue, also by their other names`, async () => {
+      // A certificate has the whole name, and NVIDIA's service may give only its first word.
+      const boards = [
+        { ...DEVICE, hwmodel: `${chip} A01 GSP BROM` },
+        { ...second, hwmodel: chip },
+      ];
+      const attested = await verify(await service.bundle(boards));
+      const fits = (name: string) => {
+        try {
+          requireModel(attested, name);
+          return true;
+        } catch {
+          return false;
+        }
+      };
+      const fitting = GPU_CATALOGUE.filter(({ name }) => fits(name));
+      expect(fitting.map(({ name }) => name)).to.have.members(models.map((model) => `NVIDIA ${model}`));
+      const others = fitting.flatMap(({ name, aliases = [] }) => [name.toLowerCase().replaceAll(" ", "-"), ...aliases]);
+      expect(others.filter((name) => !fits(name))).to.deep.equal([]);
+    });
 
   it("of a faithful bundle gives the boards, their anchors, and when the tokens were issued", async () => {
     const devices = await verify(await service.bundle([DEVICE, second]));
