@@ -8,7 +8,7 @@ import { constants, createZstdDecompress } from "node:zlib";
 import { explainCertificate } from "../base/certificates.ts";
 import { Failure, messageOf } from "../base/failure.ts";
 import { inSlices } from "../base/inSlices.ts";
-import { checkedLookup, demandNodeProxy } from "../base/outbound.ts";
+import { checkedLookup, demandNodeProxy, USER_AGENT } from "../base/outbound.ts";
 import { TOKEN_HEADER } from "./peerToken.ts";
 
 // One request to another oracle, whose answer may cost no more than its content. It does not use `fetch`, which decodes
@@ -50,6 +50,7 @@ export async function askPeer(asked: PeerRequest): Promise<AsyncIterable<Uint8Ar
     method: body === undefined ? "GET" : "POST",
     headers: {
       "accept-encoding": "identity",
+      "user-agent": USER_AGENT,
       ...(body !== undefined && { "content-type": "application/json" }),
       ...(token !== undefined && { [TOKEN_HEADER]: token }),
     },

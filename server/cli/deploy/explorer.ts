@@ -138,15 +138,13 @@ export async function askExplorer<Result>(
   posted: { readonly type: string; readonly body: string } | undefined,
   read: (reply: Reply) => Progress<Result>,
 ): Promise<Result> {
-  const headers = { "user-agent": "rackbond", ...(posted && { "content-type": posted.type }) };
   for (let tryCount = 1; ; tryCount++) {
     let progress: Progress<Result>;
     let waitMs = 0;
     try {
       const response = await sendOutbound(url, {
         ...LIMITS,
-        headers,
-        ...(posted && { method: "POST", body: posted.body }),
+        ...(posted && { method: "POST", headers: { "content-type": posted.type }, body: posted.body }),
       });
       waitMs = 1_000 * Number(response.headers["retry-after"]) || 0;
       progress = read({ status: response.status, json: jsonIn(response.body) });
