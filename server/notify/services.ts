@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 
-import { bodyOf, cut, type Message } from "./notice.ts";
+import { bodyOf, cut, SEVERITIES, type Message, type Notice } from "./notice.ts";
 
 // The body that each service takes. A notice's text can hold a name that a stranger chose, so each body keeps it from
 // becoming a mention or a link with a false label.
@@ -38,8 +38,13 @@ const withEntities = (text: string) => text.replaceAll("&", "&amp;").replaceAll(
 const withoutMarkdown = (text: string) => text.replace(/[\\`*_~|[\]]/g, "\\$&");
 const forSlack = (text: string) => withEntities(inert(text));
 
+/** The bodies of the requests that deliver a message, in their order. */
+export function bodiesFor(service: Format, message: Message, routingKey: string | undefined): object[] {
+  return service === "pagerDuty" ? pagerDutyEvents(message, routingKey) : [bodyFor(service, message)];
+}
+
 /** The body of a request. The limits are in bytes, so they hold however a service counts characters. */
-export function bodyFor(service: Format, message: Message, routingKey: string | undefined): object {
+function bodyFor(service: Exclude<Format, "pagerDuty">, message: Message): object {
   switch (service) {
     case "webhook":
       return {
@@ -65,8 +70,6 @@ export function bodyFor(service: Format, message: Message, routingKey: string | 
       return { text: bodyOf(message, (text) => withEntities(withoutMarkdown(inert(text))), 4000) };
     case "teams":
       return teamsCard(message);
-    case "pagerDuty":
-      return pagerDutyEvent(message, routingKey);
   }
 }
 
@@ -83,15 +86,22 @@ function teamsCard(message: Message): object {
   return { type: "message", attachments: [{ contentType: "application/vnd.microsoft.card.adaptive", content }] };
 }
 
-/** An event of the Events API v2, for a message of one notice. The notice's end resolves its alert. */
-function pagerDutyEvent({ notices, madeMs }: Message, routingKey: string | undefined): object {
+/**
+ * The events of the Events API v2 for a message of one notice. An acknowledged alert pages nobody again, so each severity
+ * has its own. It is resolved when the notice ends or becomes less severe.
+ */
+function pagerDutyEvents({ notices, madeMs }: Message, routingKey: string | undefined): object[] {
   const { id, subject, severity, change, text, url } = notices[0]!;
   const source = new URL(url).host;
-  const event = { routing_key: routingKey, dedup_key: createHash("sha256").update(`${source} ${id}`).digest("hex") };
-  if (change === "ended") return { ...event, event_action: "resolve" };
-  return {
-    ...event,
-    event_action: "trigger",
+  const eventAt = (stage: Notice["severity"], action: "trigger" | "resolve") => {
+    // Earlier versions opened every alert under the key of a warning.
+    const name = stage === "warning" ? `${source} ${id}` : `${stage} ${source} ${id}`;
+    const key = createHash("sha256").update(name).digest("hex");
+    return { routing_key: routingKey, dedup_key: key, event_action: action };
+  };
+  if (change === "ended") return SEVERITIES.map((stage) => eventAt(stage, "resolve"));
+  const trigger = {
+    ...eventAt(severity, "trigger"),
     payload: {
       summary: cut(text, 1024),
       source,
@@ -101,4 +111,6 @@ function pagerDutyEvent({ notices, madeMs }: Message, routingKey: string | undef
     },
     links: [{ href: url, text: "Rackbond" }],
   };
+  const worse = change === "began" ? [] : SEVERITIES.slice(0, SEVERITIES.indexOf(severity));
+  return [trigger, ...worse.map((stage) => eventAt(stage, "resolve"))];
 }

@@ -7,7 +7,7 @@ import { sendOutbound, outboundUrl } from "../base/outbound.ts";
 import { printable } from "../protocol/printable.ts";
 import { cut } from "./notice.ts";
 import { MessageRefused, type Channel } from "./outbox.ts";
-import { bodyFor, serviceAt, SERVICES, type Service } from "./services.ts";
+import { bodiesFor, serviceAt, SERVICES, type Service } from "./services.ts";
 
 const LIMITS = { timeoutMs: 15_000, limitBytes: 1 << 20, isPrivateAllowed: true, isPrivateHttpAllowed: true };
 const SECRET = /^(?:whsec_)?[A-Za-z0-9+/]{32,}={0,2}$/;
@@ -55,20 +55,22 @@ export function webhookRecipient(address: string, secret: string | undefined, op
     maxNoticeCount: service === "pagerDuty" ? 1 : Infinity,
     needsEnds: service === "pagerDuty",
     async send(message) {
-      const body = JSON.stringify(bodyFor(service, message, routingKey));
-      const sent = new Date();
-      const signature = signer && {
-        "webhook-id": message.id,
-        "webhook-timestamp": String(Math.floor(sent.getTime() / 1000)),
-        "webhook-signature": signer.sign(message.id, sent, body),
-      };
-      const headers = { "content-type": "application/json", ...signature };
-      const answer = await sendOutbound(url, { ...LIMITS, method: "POST", headers, body }).catch((error: unknown) => {
-        throw new Failure("Notify_NoAnswer", messageOf(error).replace(`${url.origin}${url.pathname}: `, ""));
-      });
-      if (answer.status >= 200 && answer.status <= 299) return;
-      const why = `it answered with status ${answer.status}${reasonOf(answer.body)}; if this lasts, check the webhook`;
-      throw REFUSALS.includes(answer.status) ? new MessageRefused(why) : new Failure("Notify_Refused", why);
+      for (const content of bodiesFor(service, message, routingKey)) {
+        const body = JSON.stringify(content);
+        const sent = new Date();
+        const signature = signer && {
+          "webhook-id": message.id,
+          "webhook-timestamp": String(Math.floor(sent.getTime() / 1000)),
+          "webhook-signature": signer.sign(message.id, sent, body),
+        };
+        const headers = { "content-type": "application/json", ...signature };
+        const answer = await sendOutbound(url, { ...LIMITS, method: "POST", headers, body }).catch((error: unknown) => {
+          throw new Failure("Notify_NoAnswer", messageOf(error).replace(`${url.origin}${url.pathname}: `, ""));
+        });
+        if (answer.status >= 200 && answer.status <= 299) continue;
+        const why = `it answered with status ${answer.status}${reasonOf(answer.body)}; if this lasts, check the webhook`;
+        throw REFUSALS.includes(answer.status) ? new MessageRefused(why) : new Failure("Notify_Refused", why);
+      }
     },
   };
 }

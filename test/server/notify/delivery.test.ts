@@ -1,4 +1,4 @@
-import { createHmac, generateKeyPairSync } from "node:crypto";
+import { createHash, createHmac, generateKeyPairSync } from "node:crypto";
 import { chmodSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
@@ -158,17 +158,47 @@ describe("notify: delivery", () => {
     expect(await turn(found(notice("b")), 30_000, changed)).to.equal(0);
     const events = hook.got.map(({ body }) => JSON.parse(body) as Record<string, string>);
     const keys = [...new Set(events.map((one) => one["dedup_key"]))];
-    expect(events.map((one) => `${one["event_action"]} ${keys.indexOf(one["dedup_key"])}`)).to.deep.equal([
-      "trigger 0",
-      "trigger 1",
-      "trigger 1",
-      "resolve 0",
-    ]);
+    const sent = events.map((one) => `${one["event_action"]} ${keys.indexOf(one["dedup_key"])}`);
+    expect(sent.slice(0, 3)).to.deep.equal(["trigger 0", "trigger 1", "trigger 1"]);
+    expect(sent.slice(3)).to.have.members(["resolve 0", "resolve 2", "resolve 3"]);
     expect(events[0]).to.deep.nested.include({
       routing_key: "0123456789abcdef0123456789abcdef",
       "payload.summary": "text of a",
       "payload.severity": "warning",
       "payload.source": "portal.example",
+    });
+  });
+
+  describe("to PagerDuty", () => {
+    const changed = () => ({ recipients: [{ webhook: `${hook.url}/v2/enqueue`, routingKeyFile: "routing" }] });
+    /** Only a trigger that opens an incident pages. Somebody acknowledges each at once. */
+    const incidents = (...openKeys: string[]) => {
+      const [open, paged] = [new Set(openKeys), [] as string[]];
+      for (const { body } of hook.got) {
+        const event = JSON.parse(body) as { event_action: string; dedup_key: string; payload: { severity: string } };
+        if (event.event_action === "resolve") open.delete(event.dedup_key);
+        else if (!open.has(event.dedup_key)) {
+          open.add(event.dedup_key);
+          paged.push(event.payload.severity);
+        }
+      }
+      return { paged, openCount: open.size };
+    };
+    beforeEach(() => doubles.write("routing", "0123456789abcdef0123456789abcdef"));
+
+    it("pages at each rise of a notice's severity, also at a second one, and resolves all at its end", async () => {
+      const stages = ["notice", "warning", "critical", "critical", "warning", "critical"] as const;
+      for (const [day, severity] of stages.entries())
+        await turn(found(notice("a", { severity })), day * 24 * HOUR_MS, changed());
+      await turn(found(), 7 * 24 * HOUR_MS, changed());
+      expect(incidents()).to.deep.equal({ paged: ["info", "warning", "critical", "critical"], openCount: 0 });
+    });
+
+    it("resolves a critical incident that an earlier version opened", async () => {
+      await turn(found(notice("a", { severity: "critical" })), 0, changed());
+      hook.got.length = 0;
+      await turn(found(), HOUR_MS, changed());
+      expect(incidents(createHash("sha256").update("portal.example a").digest("hex")).openCount).to.equal(0);
     });
   });
 

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { messageWith } from "../../../server/notify/outbox.ts";
-import { bodyFor, serviceAt } from "../../../server/notify/services.ts";
+import { bodiesFor, serviceAt } from "../../../server/notify/services.ts";
 
 const URL_OF_PAGE = "https://portal.example/operator";
 const messageOf = (...texts: string[]) =>
@@ -81,7 +81,8 @@ describe("notify: the body for each service", () => {
     });
 
   for (const [service, fields, field, limit] of CHATS) {
-    const bodyOf = (...texts: string[]) => bodyFor(service, messageOf(...texts), undefined) as Record<string, string>;
+    const bodyOf = (...texts: string[]) =>
+      bodiesFor(service, messageOf(...texts), undefined)[0] as Record<string, string>;
 
     it(`gives ${service} only its fields, within its length, and counts what is left out`, () => {
       const many = bodyOf(...Array.from({ length: 300 }, (_, i) => `設備 ${i} <${"*".repeat(i % 40)}>`));
@@ -102,13 +103,15 @@ describe("notify: the body for each service", () => {
   }
 
   it("gives Teams a card below 28 kB, whose text is not Markdown", () => {
-    const card = JSON.stringify(bodyFor("teams", messageOf(...Array<string>(300).fill('"'.repeat(70))), undefined));
+    const card = JSON.stringify(
+      bodiesFor("teams", messageOf(...Array<string>(300).fill('"'.repeat(70))), undefined)[0],
+    );
     expect(card.length).to.be.within(6000, 28_000);
     expect(card).to.include("application/vnd.microsoft.card.adaptive").and.not.include('"type":"TextBlock"');
   });
 
   it("cuts a summary to PagerDuty's length", () => {
-    expect(bodyFor("pagerDuty", messageOf("a".repeat(2000)), "key")).to.have.nested.property(
+    expect(bodiesFor("pagerDuty", messageOf("a".repeat(2000)), "key")[0]).to.have.nested.property(
       "payload.summary",
       `${"a".repeat(1021)}…`,
     );
