@@ -3,6 +3,7 @@ import type { Block, JsonRpcApiProvider } from "ethers";
 import { Registry__factory } from "../../types/factories/registry/Registry__factory.ts";
 import { Telemetry__factory } from "../../types/factories/telemetry/Telemetry__factory.ts";
 import type { SubmittedEvent, Telemetry } from "../../types/telemetry/Telemetry.ts";
+import { readBlock } from "../protocol/blocks.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { utcText } from "../protocol/calendar.ts";
 import { MissingHistory, firstBlockSince, missingHistoryIn, scanEvents } from "../protocol/history.ts";
@@ -91,8 +92,8 @@ export async function registeredKeys(provider: JsonRpcApiProvider, origin: Searc
 async function openChain(provider: JsonRpcApiProvider, origin: SearchOrigin): Promise<Chain> {
   const chainId = Number(await provider.send("eth_chainId", []));
   demand(chainId === origin.chainId, "Chain_WrongId", { chainId, expectedChainId: origin.chainId });
-  const head = await provider.getBlock("latest");
-  if (head === null || (await provider.getCode(origin.telemetry, head.number)) === "0x")
+  const head = await readBlock(provider);
+  if ((await provider.getCode(origin.telemetry, head.number)) === "0x")
     throw new MissingHistory(`it shows no contract at ${origin.telemetry}`);
   const telemetry = Telemetry__factory.connect(origin.telemetry, provider);
   const registry = Registry__factory.connect(origin.registry, provider);

@@ -1,5 +1,6 @@
 import type { JsonRpcProvider, Wallet } from "ethers";
 
+import { readBlock } from "../protocol/blocks.ts";
 import type { Hex } from "../protocol/bytes.ts";
 
 /** Enough for a report of several hundred lots. Gas that is not used costs nothing. */
@@ -16,7 +17,7 @@ export async function fileInOneBlock(
   const call = { type: 2, chainId, to: telemetry, gasLimit: REPORT_GAS, maxFeePerGas };
   await provider.send("evm_setAutomine", [false]);
   try {
-    const at = (await provider.getBlock("latest"))!.timestamp + 1;
+    const at = (await readBlock(provider)).timestamp + 1;
     const signed = await Promise.all(
       callsAt(BigInt(at)).map((data, index) =>
         transmitter.signTransaction({ ...call, data, nonce: firstNonce + index }),

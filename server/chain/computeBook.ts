@@ -1,5 +1,6 @@
 import type { Provider } from "ethers";
 
+import { readBlock } from "../protocol/blocks.ts";
 import type { Placed } from "../protocol/compute/allocations.ts";
 import {
   hoursOf,
@@ -138,7 +139,7 @@ export function followBook(
 
   const readOn = async (): Promise<BookAt | undefined> => {
     // The reader of events needs the newest header too, and takes this one.
-    const number = (await provider.getBlock("latest"))!.number - confirmationCount + 1;
+    const number = (await readBlock(provider)).number - confirmationCount + 1;
     if (number < (last?.number ?? deployment.startBlock)) return undefined;
     const block = await provider.getBlock(number);
     if (block === null) return undefined;

@@ -7,7 +7,7 @@ import { max } from "../protocol/bigints.ts";
 interface FeeAnswers {
   readonly price: Promise<unknown>;
   readonly tip: Promise<unknown>;
-  readonly block: Promise<{ readonly baseFeePerGas: bigint | null } | null>;
+  readonly block: Promise<{ readonly baseFeePerGas: bigint | null }>;
 }
 
 /**
@@ -19,7 +19,7 @@ export async function suggestFeeData({ price, tip, block }: FeeAnswers): Promise
   const weiIn = (answer: Promise<unknown>) =>
     answer.then((wei) => BigInt(wei as string)).catch((error: unknown) => void faults.push(error));
   const [priceWei, namedTipWei, newest] = await Promise.all([weiIn(price), weiIn(tip), block]);
-  const baseFeeWei = newest?.baseFeePerGas ?? 0n;
+  const baseFeeWei = newest.baseFeePerGas ?? 0n;
   if (baseFeeWei === 0n) return new FeeData(priceWei);
   const tipWei = namedTipWei ?? (priceWei === undefined ? undefined : max(priceWei - baseFeeWei, 0n));
   if (tipWei === undefined)

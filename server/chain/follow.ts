@@ -1,6 +1,7 @@
 import { getAddress, toQuantity, type Interface, type JsonRpcProvider } from "ethers";
 
 import { Failure, codeOf } from "../base/failure.ts";
+import { untilGiven } from "../protocol/blocks.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { interfacesOf, type ContractName } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
@@ -430,13 +431,12 @@ export function startFollower(options: FollowOptions): Follower {
     await returnToNewVaults();
     await returnToNewFaults();
     for (let attempt = 1; ; attempt++) {
-      const target = await headerAt("latest");
+      const target = await untilGiven(() => headerAt("latest"));
       const stored = (await storedHead()) ?? (await placeBase());
-      if (target !== undefined && (target.hash === stored.hash || (await isLate(stored, target)))) return;
+      if (target.hash === stored.hash || (await isLate(stored, target))) return;
       let head: BlockRow | undefined = stored;
-      if (target !== undefined && attempt === 1 && target.rpc.parentHash === stored.hash)
-        head = await step(stored, target);
-      else if (target !== undefined) {
+      if (attempt === 1 && target.rpc.parentHash === stored.hash) head = await step(stored, target);
+      else {
         if (attempt > 1 || target.number <= stored.number) head = await returnToChain(stored);
         const left = everyMs === undefined ? 0n : leftCount(head, target, everyMs);
         const before: BlockRow = head;
@@ -446,8 +446,8 @@ export function startFollower(options: FollowOptions): Follower {
       }
       // A periodic turn skips this check, because the next turn will notice any re-org.
       const isStill = everyMs !== undefined || (await headerAt(head?.number ?? 0n))?.hash === head?.hash;
-      if (head !== undefined && target !== undefined && isStill) return;
-      demand(attempt < ATTEMPTS, "Follow_ChainMoves", { attempts: attempt, block: target?.number ?? -1n });
+      if (head !== undefined && isStill) return;
+      demand(attempt < ATTEMPTS, "Follow_ChainMoves", { attempts: attempt, block: target.number });
     }
   };
 

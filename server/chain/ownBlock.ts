@@ -84,15 +84,6 @@ export function openOwnBlock(send: Send): OwnBlockReader {
     return head;
   };
 
-  /** A node can have no newest block for a moment, but callers rely on one. */
-  const readNewestHeader = async (method: string, params: unknown[]): Promise<unknown> => {
-    for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs *= 2) {
-      const header = await send(method, params);
-      if (header !== null || pauseMs > LAST_PAUSE_MS) return header;
-      await new Promise((resolve) => setTimeout(resolve, pauseMs));
-    }
-  };
-
   const readLogs = async (filter: { readonly toBlock?: string; readonly blockHash?: string }): Promise<unknown> => {
     const isToHead = filter.blockHash === undefined && (filter.toBlock ?? "latest") === "latest";
     if (isToHead) await readHead("eth_blockNumber", []);
@@ -109,7 +100,7 @@ export function openOwnBlock(send: Send): OwnBlockReader {
     send(method, params) {
       const [first] = params;
       const isNewestHeader = method === "eth_getBlockByNumber" && first === "latest";
-      if (!isKept()) return isNewestHeader ? readNewestHeader(method, params) : send(method, params);
+      if (!isKept()) return send(method, params);
       const place = BLOCK_PLACES[method];
       const asItIs = () => send(method, params);
       if (place !== undefined)

@@ -1,5 +1,6 @@
 import { ZeroAddress } from "ethers";
 
+import { readBlock } from "../protocol/blocks.ts";
 import { isLocalChain } from "../protocol/localChain.ts";
 import { isStateMissing } from "./rpcError.ts";
 
@@ -55,8 +56,8 @@ export async function paceOf(provider: Blocks, chainId: number, pollSec: number 
 /** Whether the node keeps only the newest states. Such a node is usually one's own, and has no quota. */
 async function hasFewStates(provider: Blocks): Promise<boolean> {
   try {
-    const last = await provider.getBlock("latest");
-    await provider.getBalance?.(ZeroAddress, Math.max(0, (last?.number ?? 0) - STATE_COUNT));
+    const last = await readBlock(provider);
+    await provider.getBalance?.(ZeroAddress, Math.max(0, last.number - STATE_COUNT));
     return false;
   } catch (error) {
     return isStateMissing(error);
@@ -66,9 +67,9 @@ async function hasFewStates(provider: Blocks): Promise<boolean> {
 /** The mean time between two of the newest blocks. If the chain does not answer now, a usual time. */
 async function blockSecOf(provider: Blocks): Promise<number> {
   try {
-    const last = await provider.getBlock("latest");
-    const before = await provider.getBlock(Math.max(0, (last?.number ?? 0) - MEASURED_COUNT));
-    if (last === null || before === null || last.number === before.number) return USUAL_SEC;
+    const last = await readBlock(provider);
+    const before = await provider.getBlock(Math.max(0, last.number - MEASURED_COUNT));
+    if (before === null || last.number === before.number) return USUAL_SEC;
     return (last.timestamp - before.timestamp) / (last.number - before.number);
   } catch {
     return USUAL_SEC;

@@ -1,5 +1,6 @@
 import type { ContractRunner, Provider, TransactionReceipt, TransactionRequest } from "ethers";
 
+import { readBlock } from "../protocol/blocks.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { minedReceipt } from "../protocol/mined.ts";
 import { isReading, openCalls, type Call, type CallProvider } from "./contractCalls.ts";
@@ -42,7 +43,7 @@ export function turnRunner(signer: Signer, provider: Provider & CallProvider): T
   /** Goes on at the newest block. At five blocks a second, a node with 128 states drops a turn's own after 25 seconds. */
   const moveOn = async (): Promise<Hex> => {
     const last = sent;
-    const hash = (await provider.getBlock("latest"))!.hash as Hex;
+    const hash = (await readBlock(provider)).hash as Hex;
     if (sent === last) [blockHash, sent] = [hash, undefined];
     return hash;
   };

@@ -7,6 +7,7 @@ import { verdictOf } from "../actions/risks.ts";
 import { checkTokens, withTokenCause } from "../actions/stablecoin/tokenRefusals.ts";
 import { tryPlan } from "../actions/trial.ts";
 import { approvalSteps, isApproval, unitOf } from "../actions/stablecoin/wallet.ts";
+import { readBlock } from "../protocol/blocks.ts";
 import { answerOrRefusal, contractsAt, explainRevert } from "../protocol/contracts.ts";
 import { vaultsOf } from "../protocol/currencies.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
@@ -99,7 +100,7 @@ export async function openHolder(
 
 /** The chain's time. */
 export async function timeOf({ provider }: Holder): Promise<bigint> {
-  return BigInt((await provider.getBlock("latest"))!.timestamp);
+  return BigInt((await readBlock(provider)).timestamp);
 }
 
 /** Offers a step if the chain would accept it, and otherwise notes why not. Returns whether it was sent. */

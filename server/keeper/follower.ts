@@ -3,6 +3,7 @@ import type { Provider } from "ethers";
 import { YOUNG_COUNT } from "../chain/keptLogs.ts";
 import { isLocalChain } from "../chain/pace.ts";
 import { eventsUpTo } from "../chain/wholeHistory.ts";
+import { readBlock } from "../protocol/blocks.ts";
 import { interfacesOf } from "../protocol/contracts.ts";
 import { eventsBetween, type Position } from "../protocol/systemEvents.ts";
 import type { Deployment } from "../protocol/deployment.ts";
@@ -69,7 +70,7 @@ export function openFollower(provider: Provider, deployment: Deployment, searche
   let history: "known" | "wanted" | "found" = "known";
   let searching: Promise<void> | undefined;
 
-  const newest = async (): Promise<Head> => (await provider.getBlock("latest"))!;
+  const newest = (): Promise<Head> => readBlock(provider);
 
   /** Returns false if the chain changed meanwhile. The events may then be of either branch, so the books stay as they are. */
   const readUntil = async (head: Head): Promise<boolean> => {

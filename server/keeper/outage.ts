@@ -1,4 +1,4 @@
-import { Failure } from "../base/failure.ts";
+import { readBlock } from "../protocol/blocks.ts";
 import { isLocalChain } from "../protocol/localChain.ts";
 import { DAY_SEC, HOUR_SEC } from "../protocol/units.ts";
 import type { KeeperAction } from "./action.ts";
@@ -73,8 +73,6 @@ async function stampBefore(blocks: Blocks, last: Stamp, timeAt: bigint): Promise
 }
 
 async function stampOf(blocks: Blocks, tag: number | "latest"): Promise<Stamp> {
-  const block = await blocks.getBlock(tag);
-  if (block === null)
-    throw new Failure("Chain_NodeLate", `the chain node does not have the block ${tag}; run the command again`);
+  const block = await readBlock(blocks, tag);
   return { number: block.number, timeAt: BigInt(block.timestamp) };
 }

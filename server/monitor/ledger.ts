@@ -6,6 +6,7 @@ import { openClosing, type Closing } from "../base/closing.ts";
 import { connectChain } from "../chain/provider.ts";
 import { requireContract, startLocalChain } from "../localChain/chain.ts";
 import { LOCAL_CHAIN_ID } from "../localChain/engine.ts";
+import { readBlock } from "../protocol/blocks.ts";
 import { contractsAt } from "../protocol/contracts.ts";
 import { toDeploymentId, type Deployment } from "../protocol/deployment.ts";
 import { HOUR_SEC } from "../protocol/seconds.ts";
@@ -40,7 +41,7 @@ export async function connectLedger(folder: string, rpcUrl: string, closing: Clo
   await requireContract(provider, pathIn(folder, "record"), deployment.addresses.telemetry);
   const contracts = contractsAt(deployment.addresses, keys.operator.connect(provider));
   const files = await openFiles(pathIn(folder, "published"));
-  const headAt = async () => (await provider.getBlock("latest"))!.timestamp;
+  const headAt = async () => (await readBlock(provider)).timestamp;
   return { folder, keys, provider, deployment, contracts, files, headAt, say };
 }
 
@@ -64,7 +65,7 @@ async function deployOn(
   for (const { address } of [operator, holder, transmitter])
     await provider.send("anvil_setBalance", [address, toQuantity(parseEther("1000000"))]);
   const { deploy } = await import("../deploy/deploy.ts");
-  const { number: startBlock, timestamp } = (await provider.getBlock("latest"))!;
+  const { number: startBlock, timestamp } = await readBlock(provider);
   const addresses = await deploy({
     admin: operator.connect(provider),
     auditor: operator.address,

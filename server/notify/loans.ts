@@ -2,6 +2,7 @@ import type { ActionContext } from "../actions/action.ts";
 import type { ApiClient } from "../base/apiClient.ts";
 import { inTurn } from "../chain/events.ts";
 import { owedAssets, type MarketPosition } from "../model/market.ts";
+import { readBlock } from "../protocol/blocks.ts";
 import { trial } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { isOlderSystem } from "../protocol/released.ts";
@@ -34,7 +35,7 @@ export function loanWatch(api: Api) {
     const { contracts, provider, account, params, place } = watched;
     const { assets, borrowedAt } = await contracts.markets.heldLoan(place.id, account);
     if (borrowedAt === 0n) return [];
-    const nowAt = BigInt((await provider.getBlock("latest"))!.timestamp);
+    const nowAt = BigInt((await readBlock(provider)).timestamp);
     const [state, hasDebt] = [`${assets} ${borrowedAt} ${borrowShares}`, borrowShares > 0n];
     if (searched.get(place.id)?.state !== state)
       searched.set(place.id, { state, changes: await readLoanChanges(watched, place.id, { account, hasDebt, nowAt }) });

@@ -1,5 +1,6 @@
 import { id } from "ethers";
 
+import { untilGiven } from "./blocks.ts";
 import { nodeErrorOf } from "./nodeError.ts";
 import { Refusal } from "./refusal.ts";
 
@@ -51,7 +52,7 @@ export function isChainNode(provider: object | null | undefined): provider is Ch
 
 /** What the newest block says about the next transaction. Only the headers of Amsterdam and later have an access list. */
 export async function newestBlock(node: ChainNode): Promise<{ room: Room; baseFeeWei: bigint }> {
-  const header = (await node.send("eth_getBlockByNumber", ["latest", false])) as {
+  const header = (await untilGiven(() => node.send("eth_getBlockByNumber", ["latest", false]))) as {
     gasLimit: string;
     baseFeePerGas?: string | null;
     blockAccessListHash?: string | null;

@@ -1,5 +1,6 @@
 import type { JsonRpcProvider } from "ethers";
 
+import { readBlock } from "../protocol/blocks.ts";
 import { contractsAt, type Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { isLocalChain } from "../protocol/localChain.ts";
@@ -35,7 +36,7 @@ export interface Firm {
 export async function readNetwork(deployment: Deployment, provider: JsonRpcProvider): Promise<Network> {
   const contracts = contractsAt(deployment.addresses, provider);
   const signers = [...(await contracts.telemetry.signers())];
-  const { number, timestamp: timeAt } = (await provider.getBlock("latest"))!;
+  const { number, timestamp: timeAt } = await readBlock(provider);
   return { deployment, provider, contracts, signers, head: { number, timeAt }, headAgeSec: Date.now() / 1000 - timeAt };
 }
 
@@ -67,7 +68,9 @@ export function chainFinding({ deployment: { chainId }, head, headAgeSec }: Netw
 export async function lagText({ provider, head }: Network, blockCount: string): Promise<string | undefined> {
   const number = Math.max(0, Number(blockCount) - 1);
   if (number >= head.number) return undefined;
-  const lagSec = head.timeAt - ((await provider.getBlock(number))?.timestamp ?? 0);
+  const block = await readBlock(provider, number).catch(() => undefined);
+  if (block === undefined) return `${head.number - number} blocks behind the chain`;
+  const lagSec = head.timeAt - block.timestamp;
   return lagSec > BEHIND_SEC ? `${spanText(lagSec)} behind the chain` : undefined;
 }
 

@@ -1,6 +1,7 @@
 import type { Log } from "ethers";
 
 import { INVENTORY_LEVEL } from "../../audit/inventory.ts";
+import { readBlock } from "../../protocol/blocks.ts";
 import { isLocalChain } from "../../protocol/localChain.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { searchedEvents } from "../../protocol/searches.ts";
@@ -61,7 +62,7 @@ async function countUntil({ provider }: Chain, events: readonly Pick<Log, "block
   let [low, high] = [0, events.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if ((await provider.getBlock(events[middle]!.blockNumber))!.timestamp <= at) low = middle + 1;
+    if ((await readBlock(provider, events[middle]!.blockNumber)).timestamp <= at) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -1,6 +1,7 @@
 import type { Log, Provider } from "ethers";
 
 import { LISTING_EVENTS, listingsIn, onceByRoot, type Listing, type ListingEvent } from "../../audit/listings.ts";
+import { readBlock } from "../../protocol/blocks.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { MissingHistory } from "../../protocol/history.ts";
 import { searchedLogs } from "../../protocol/searches.ts";
@@ -57,11 +58,7 @@ export async function readListings(chain: ListedChain): Promise<Listing[]> {
 
 /** The time of a block. One that the node lacks must not pass as old. */
 export function blockTimesOf(provider: Provider): (block: number | "latest") => Promise<number> {
-  return async (block) => {
-    const found = await provider.getBlock(block);
-    if (found === null) throw new MissingHistory("it lacks a block");
-    return found.timestamp;
-  };
+  return async (block) => (await readBlock(provider, block)).timestamp;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { accrued, type MarketPosition, type MarketState, type MarketTotals } from "../../model/market.ts";
 import { minus, sum } from "../../protocol/bigints.ts";
+import { readBlock } from "../../protocol/blocks.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
 import type { PublicDeployment } from "../../protocol/deployment.ts";
 
@@ -21,7 +22,7 @@ export async function marketNow({ contracts }: { readonly contracts: Contracts }
     [
       markets.market(id),
       markets.position(id, account),
-      markets.runner!.provider!.getBlock("latest"),
+      readBlock(markets.runner!.provider!),
       answerOr(markets.isBorrowingPaused(id), false),
       isOlder ? NOT_IN_OLDER : readHoldAndWindUp(contracts, place, account),
     ],
@@ -31,7 +32,7 @@ export async function marketNow({ contracts }: { readonly contracts: Contracts }
   const stand = { totalSupplyAssets, totalSupplyShares, totalBorrowAssets, totalBorrowShares };
   const market = { ...stand, lastUpdateAt, feeWad };
   const rateWad = await rateOf(contracts, params, market);
-  const nowAt = BigInt(block!.timestamp);
+  const nowAt = BigInt(block.timestamp);
   // No view tells whether others have collected, which ends the fee. A deposit's cash is then shown a little too low.
   const totals = accrued(stand, rateWad, minus(nowAt, lastUpdateAt), feeWad / 10n ** 14n, own.collectedAssets > 0n);
   const price = await contracts

@@ -1,4 +1,5 @@
 import { powerBookOf, type PowerBook } from "../../model/power/book.ts";
+import { readBlock } from "../../protocol/blocks.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import { jsonFields, type NamedEvent } from "../../protocol/eventJson.ts";
 import { demand } from "../../protocol/refusal.ts";
@@ -32,7 +33,7 @@ export async function readProgrammes(context: Place): Promise<Programmes> {
     return COUNTED.every((name, place) => countEvents(logs, INTERFACES.power.getEvent(name)) >= counts[place]!);
   });
   // The first search can take hours, so the time is read after it.
-  const head = (await context.provider.getBlock("latest"))!;
+  const head = await readBlock(context.provider);
   const nowAt = BigInt(head.timestamp);
   return { ...powerBookOf(eventsIn(context, [{ logs: found }]), nowAt), nowAt };
 }

@@ -5,6 +5,7 @@ import { nodeKeys } from "../../audit/lotRecord.ts";
 import { feeRulesOf } from "../../chain/fees.ts";
 import { connectFirst } from "../../chain/provider.ts";
 import { Failure } from "../../base/failure.ts";
+import { readBlock } from "../../protocol/blocks.ts";
 import { accountIndex, catchUp } from "../accountIndex.ts";
 import { ReplacingSigner } from "../replacingSigner.ts";
 import { deriveKeyRules, openSigner } from "../../keys/signer.ts";
@@ -79,13 +80,13 @@ export async function openLotChain(options: AttestOptions): Promise<LotChain | u
     const changeCount = await answerOr(contracts.registry.changeCount(lotIdOf(options)), undefined);
     const chain = { deployment, provider, contracts };
     const points = await nodeKeys(chain);
-    const newest = await provider.getBlock("latest");
+    const newest = await readBlock(provider);
     return {
       ...chain,
       hasKey: signer !== undefined,
       changeCount,
       domain: readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry),
-      nowAt: BigInt(newest?.timestamp ?? 0),
+      nowAt: BigInt(newest.timestamp),
       blockAt: (blockNumber) => provider.getBlock(blockNumber),
       evidenceHash: async () =>
         (await contracts.registry.attestations(lotIdOf(options), VENDOR_LEVEL)).evidenceHash as Hex,

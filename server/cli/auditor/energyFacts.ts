@@ -9,6 +9,7 @@ import {
   type EnergyFacts,
 } from "../../model/energy/facts.ts";
 import { min } from "../../protocol/bigints.ts";
+import { readBlock } from "../../protocol/blocks.ts";
 import { contractsAt, interfacesOf, type Contracts } from "../../protocol/contracts.ts";
 import type { PublicDeployment } from "../../protocol/deployment.ts";
 import { jsonFields, type EventName, type NamedEvent } from "../../protocol/eventJson.ts";
@@ -54,7 +55,7 @@ export async function chainFactsOf(
   ];
   const blocks = [...new Set(found.map(({ block }) => block))];
   const times = new Map(
-    await readInPages(blocks, async (block) => [block, BigInt((await provider.getBlock(block))!.timestamp)] as const),
+    await readInPages(blocks, async (block) => [block, BigInt((await readBlock(provider, block)).timestamp)] as const),
   );
   const events = found.map((event): EnergyEvent => ({ ...event, at: times.get(event.block)! }));
   const { settings } = created.args;

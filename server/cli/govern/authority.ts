@@ -3,6 +3,7 @@ import { AbiCoder, dataLength, dataSlice, isHexString, keccak256, type JsonRpcPr
 import type { OperationScheduledEvent } from "../../../types/governance/Authority.ts";
 import { decimalCountOf } from "../../chain/provider.ts";
 import { ROLES } from "../../deploy/governance.ts";
+import { readBlock } from "../../protocol/blocks.ts";
 import { INTERFACES, contractsAt, type Contracts } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import { readInPages } from "../../protocol/pages.ts";
@@ -52,11 +53,11 @@ export interface Proposal extends OfficeCall {
 export async function governanceOf(deployment: Deployment, provider: JsonRpcProvider): Promise<Governance> {
   const contracts = contractsAt(deployment.addresses, provider);
   const [block, expirySec, assetDecimalCount] = await Promise.all([
-    provider.getBlock("latest"),
+    readBlock(provider),
     contracts.authority.expiration(),
     decimalCountOf(provider, deployment.addresses.asset),
   ]);
-  const nowAt = block?.timestamp ?? 0;
+  const nowAt = block.timestamp;
   return { deployment, provider, contracts, assetDecimalCount, nowAt, expirySec: Number(expirySec) };
 }
 
@@ -108,7 +109,7 @@ export async function proposalsWith(governance: Governance, ids: readonly string
   if (wanted.length === 0) return [];
   const filter = { address: deployment.addresses.authority, topics: [PROPOSAL_TOPICS, wanted] };
   const logs = await hintedLogs(governance, filter, async (found, at) => {
-    const proposals = proposalsIn({ nowAt: (await provider.getBlock(at.blockTag))!.timestamp, expirySec }, found);
+    const proposals = proposalsIn({ nowAt: (await readBlock(provider, at.blockTag)).timestamp, expirySec }, found);
     const areConfirmed = await readInPages(wanted, async (id) => {
       const own = proposals.filter((one) => one.id === id);
       const [nonce, readyAt] = await Promise.all([

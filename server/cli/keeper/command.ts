@@ -7,6 +7,7 @@ import { messageOf } from "../../base/failure.ts";
 import { DAY_ERRAND_COUNT } from "../../keeper/compute/errands.ts";
 import { keeperHealth } from "../../keeper/health.ts";
 import { startKeeper } from "../../keeper/keeper.ts";
+import { readBlock } from "../../protocol/blocks.ts";
 import { ReplacingSigner } from "../replacingSigner.ts";
 import { deriveKeyRules, openSigner } from "../../keys/signer.ts";
 import { watchDeployment } from "../../chain/deploymentWatch.ts";
@@ -137,9 +138,9 @@ async function run(options: Options): Promise<void> {
     });
     const turn = async () => {
       const { failureCount } = health.figures();
-      const block = await provider.getBlock("latest");
-      const nowAt = BigInt(block?.timestamp ?? 0);
-      if (typeof block?.hash === "string") await runner.begin(block.hash);
+      const block = await readBlock(provider);
+      const nowAt = BigInt(block.timestamp);
+      if (block.hash !== null) await runner.begin(block.hash);
       const { actions, waiting } = await keeper.run(nowAt);
       for (const wait of waiting) printWait(wait, nowAt);
       saidBefore = new Set(waiting.map((wait) => waitText(wait)));

@@ -10,6 +10,7 @@ import { approvalSteps, walletEffect } from "../../actions/stablecoin/wallet.ts"
 import { cardListBeside, readCard, readCardList } from "../../base/cardFiles.ts";
 import { Failure } from "../../base/failure.ts";
 import { CARD_FILE } from "../../oracle/folder.ts";
+import { readBlock } from "../../protocol/blocks.ts";
 import { verifyCardList, type OracleCard } from "../../protocol/oracleCards.ts";
 import { isTestMoney } from "../../protocol/testMoney.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
@@ -117,7 +118,7 @@ async function withdrawal(context: VerbContext, oracle: string, asked: bigint | 
       "Oracle_NoStake",
       `${account} has no money in the bond of ${oracle}; use the account that paid it in`,
     );
-  const nowAt = BigInt((await provider.getBlock("latest"))!.timestamp);
+  const nowAt = BigInt((await readBlock(provider)).timestamp);
   const isNoticed = unbondingAssets > 0n;
   const assets = isNoticed ? unbondingAssets : (asked ?? ownAssets);
   const step = isNoticed ? (nowAt < unbondsAt ? "Wait" : "Withdraw") : "Notice";

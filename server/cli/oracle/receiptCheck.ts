@@ -2,6 +2,7 @@ import { messageOf } from "../../base/failure.ts";
 import { shownAddress } from "../../chain/accessKey.ts";
 import { connectChain } from "../../chain/provider.ts";
 import type { SwitchingProvider } from "../../chain/rpc.ts";
+import { readBlock } from "../../protocol/blocks.ts";
 import { reasonIn } from "../../protocol/nodeError.ts";
 import type { Finding } from "../../status/findings.ts";
 
@@ -16,7 +17,7 @@ export async function checkReceipts(url: string, chainId: number): Promise<Findi
   let provider: SwitchingProvider | undefined;
   try {
     provider = await connectChain([url], chainId);
-    const { hash } = (await provider.getBlock(Math.max((await provider.getBlockNumber()) - LATE_COUNT, 0)))!;
+    const { hash } = await readBlock(provider, Math.max((await provider.getBlockNumber()) - LATE_COUNT, 0));
     const [{ result, error } = {}] = await provider.askNode(
       [{ method: "eth_getBlockReceipts", params: [hash] }],
       () => true,

@@ -169,6 +169,36 @@ describe("finding: a node's passing error ended a command or a service", () => {
         expect(minedCount()).to.equal(1);
       });
 
+    const UNFORWARDED = saying("failed to publish transaction to any of the forwarding targets");
+
+    it("takes the transaction if the first node cannot reach the sequencer", async () => {
+      fail("eth_sendRawTransaction", UNFORWARDED);
+      await senderOn(await connectBoth()).send(CALL);
+      expect(minedCount()).to.equal(1);
+    });
+
+    it("gets the same transaction and no other if the sequencer took it despite the first node's error", async () => {
+      node.rules.answer = ({ method, params: [raw] }) => {
+        if (method !== "eth_sendRawTransaction") return undefined;
+        if (minedCount() === 0) chain.pool.push(Transaction.from(raw as string));
+        return UNFORWARDED;
+      };
+      fallback.rules.answer = ({ method }) =>
+        method === "eth_sendRawTransaction" ? saying("nonce too low") : undefined;
+      const { blockNumber } = await senderOn(await connectBoth()).send(CALL);
+      const offers = [...node.calls, ...fallback.calls].filter(({ method }) => method === "eth_sendRawTransaction");
+      expect([blockNumber, offers.length, new Set(offers.map(({ params }) => params[0])).size]).to.eql([21, 2, 1]);
+    });
+
+    it("is not needed to keep a transaction until the node reaches the sequencer again", async () => {
+      fail("eth_sendRawTransaction", UNFORWARDED);
+      const sender = senderOn(await connect({ outageMs: 0 }), { patienceMs: 20, bumpAfterMs: 0 });
+      expect(await sender.send(CALL).catch(codeOf)).to.equal("Chain_Unreachable");
+      expect(signed).to.have.length(1);
+      fail("eth_sendRawTransaction", UNFORWARDED, 0);
+      expect((await sender.resume())?.blockNumber).to.equal(21);
+    });
+
     it("takes over in a command if the first node has stopped following the chain", async () => {
       node.rules.lateCount = () => 10;
       expect(await (await connectBoth()).getBlockNumber()).to.equal(20);

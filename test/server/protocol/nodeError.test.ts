@@ -11,7 +11,11 @@ const CASES: Record<string, Partial<Record<NodeErrorKind, string[]>>> = {
       "transaction already imported",
       "tx already in mempool",
     ],
-    nonceUsed: ["nonce too low: next nonce 5, tx nonce 4", "OldNonce, Current nonce: 5"],
+    nonceUsed: [
+      "nonce too low: next nonce 5, tx nonce 4",
+      "OldNonce, Current nonce: 5",
+      'HTTP error 500 with body: {"error":{"message":"nonce too low"}}',
+    ],
     underpriced: [
       "replacement transaction underpriced",
       "max fee per gas less than block base fee",
@@ -29,6 +33,7 @@ const CASES: Record<string, Partial<Record<NodeErrorKind, string[]>>> = {
       "Transaction fee cap exceeded",
       "intrinsic gas too low",
       "Internal error: sender is banned",
+      "413 Request Entity Too Large",
     ],
     failed: [
       "internal error",
@@ -40,6 +45,16 @@ const CASES: Record<string, Partial<Record<NodeErrorKind, string[]>>> = {
       "in-flight transaction limit reached for delegated accounts",
       "gapped-nonce tx from delegated accounts",
       "authority already reserved",
+      "failed to publish transaction to any of the forwarding targets",
+      "publishing transactions not supported by this endpoint",
+      "sequencer transaction forwarding not configured",
+      'Post "https://sequencer.example": EOF',
+      'Post "https://sequencer.example": dial tcp: lookup sequencer.example: no such host',
+      "500 Internal Server Error: <html>",
+      "520 : error code: 520",
+      "403 Forbidden",
+      "error sending request for url (https://sequencer.example/)",
+      "HTTP error 521 with empty body",
     ],
   },
   eth_call: {
@@ -77,6 +92,24 @@ describe("the meaning of a node's error", () => {
         for (const message of messages)
           for (const code of [-32_000, -32_603]) expect(kindOf({ code, message }, method), message).to.equal(kind);
     });
+
+  it("is no rate limit and no failure of the node if a request or its answer is too large", () => {
+    const errors = [
+      [-32_005, "MaxBatchResponseBodySize of 32768KB exceeded"], // Nethermind
+      [-32_005, "Batch size limit exceeded"],
+      [-32_005, "Number of requests exceeds max batch size"], // Besu
+      [-32_005, "Filter address count exceeds limit"],
+      [-32_003, "response too large"], // Geth
+      [-32_600, "batch too large"],
+      [-32_000, "batch limit 2 exceeded (can increase by --rpc.batch.limit). Requested batch of size: 3"], // Erigon
+      [-32_007, "Request is too big"], // Reth
+      [-32_008, "Response is too big"],
+      [-32_011, "The batch response was too large"],
+    ] as const;
+    for (const [code, message] of errors)
+      for (const method of ["eth_call", "eth_getBlockByNumber", "eth_getLogs"])
+        expect(kindOf({ code, message }, method), message).to.equal("rejected");
+  });
 
   it("is a revert if it carries a contract's error, whatever its words", () => {
     const error = { code: -32_603, message: "Internal error", data: { data: "0x12345678" } };
