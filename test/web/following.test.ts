@@ -97,6 +97,16 @@ describe("portal: following a transaction that the wallet replaces", () => {
     });
   }
 
+  it("finds the new hash many blocks later, and does not take a later cancellation for its own", async () => {
+    const s = await stage({ isHidden: true });
+    const sent = await s.send({ to: s.to, data: s.call });
+    const faster = await s.sendAgain(sent.nonce, { to: s.to, data: s.call });
+    for (let count = 0; count < 10; count++) await s.mine();
+    await s.sendAgain(sent.nonce + 1, { to: s.owner, value: "0x0" });
+    for (let count = 0; count < 10; count++) await s.mine();
+    expect(await s.follow(sent, { key: 1_000, contract: 0 })).to.equal(faster);
+  });
+
   it("compares with what the wallet sent, where the visitor changed an amount", async () => {
     const s = await stage();
     const sent = await s.send({ to: s.to, data: s.call });

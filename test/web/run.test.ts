@@ -131,6 +131,57 @@ describe("portal: sending the steps of an action", () => {
       expect([await outcome(), wallet.requests.length, await paid()]).to.deep.equal(["done", 1, 3]);
     });
 
+  /** What a node says about the account's nonce in a block that is not among its newest 128. */
+  const OLD_STATES: Record<string, (ask: Request, asked: Parameters<Request>[0]) => Promise<unknown>> = {
+    "has old states": (ask, asked) => ask(asked),
+    "has dropped old states": () => Promise.reject(new RpcError(-32_000, "missing trie node")),
+    "gives the newest state for old ones": (ask, { method, params }) =>
+      ask({ method, params: [(params as string[])[0], "latest"] }),
+  };
+  for (const [habit, answerOld] of Object.entries(OLD_STATES))
+    it(`finds a lost batch after a long prompt and a late answer, if the node ${habit}`, async () => {
+      const isQuick = habit === "has old states";
+      const pass = async (count: number) => {
+        for (let left = count; left > 0; left--) await connection.provider.request({ method: "evm_mine" });
+      };
+      let fullCount = 0;
+      const { outcome, paid } = await paying([1, 2], { ...BATCHES, blockMs: 0 }, (ask) => async (asked) => {
+        const [, second] = (asked.params ?? []) as unknown[];
+        if (asked.method === "eth_getBlockByNumber" && second === true) fullCount++;
+        const isOld = async () => Number(second) < (await connection.ethers.provider.getBlockNumber()) - 128;
+        if (asked.method === "eth_getTransactionCount" && (await isOld())) return await answerOld(ask, asked);
+        if (asked.method !== "wallet_sendCalls") return await ask(asked);
+        await pass(400);
+        await ask(asked);
+        await pass(isQuick ? 400 : 140);
+        throw new RpcError(-32_603, "Internal error");
+      });
+      expect([await outcome(), await paid()]).to.deep.equal(["done", 3]);
+      if (isQuick) expect(fullCount).to.equal(1);
+    });
+
+  it("does not take an earlier batch with the same calls for a lost one", async () => {
+    let isLost = false;
+    const { run, outcome, paid } = await paying([1, 2], { ...BATCHES, blockMs: 0 }, (ask) => async (asked) => {
+      if (isLost && asked.method === "wallet_sendCalls") throw new RpcError(-32_603, "Internal error");
+      return await ask(asked);
+    });
+    await outcome();
+    [isLost, run.doneCount] = [true, 0];
+    expect([await outcome(), await paid()]).to.deep.equal(["Batch_Unknown", 3]);
+  });
+
+  it("says that a transaction may take effect if the wallet's node lost the sequencer's answer", async () => {
+    let message = "failed to publish transaction to any of the forwarding targets";
+    const { outcome } = await paying([1], {}, (ask) => async (asked) => {
+      if (asked.method !== "eth_sendTransaction") return await ask(asked);
+      throw new RpcError(-32_603, "Internal JSON-RPC error.", { code: -32_000, message });
+    });
+    expect(await outcome()).to.equal("Wallet_Unconfirmed");
+    message = "intrinsic gas too low";
+    expect(await outcome()).to.equal("Wallet_Failed");
+  });
+
   it("never sends a batch again whose fate is unknown, not even as single steps", async () => {
     const late: Parameters<Request>[0][] = [];
     const { wallet, store, outcome, paid } = await paying([1, 2], { ...BATCHES, blockMs: 0 }, (ask) => (asked) => {

@@ -22,7 +22,9 @@ export function Failure({ failure, isAfterSteps = false }: { failure: FailedActi
   const told = useRefusalSentence(failure);
   const explanation = useExplanation((sentence ?? told) === undefined ? failure : undefined);
   const facts = told === undefined ? Object.entries(failure.facts) : [];
-  const isOpen = ["Transaction_Pending", "Transaction_Unseen", "Batch_Unknown"].includes(failure.code);
+  const isOpen = ["Transaction_Pending", "Transaction_Unseen", "Batch_Unknown", "Wallet_Unconfirmed"].includes(
+    failure.code,
+  );
   return (
     <Alert
       color="red"

@@ -4,6 +4,7 @@ import { inclusionOf } from "../../server/protocol/mined.ts";
 import { carriesCalls, hasInnerFailure } from "../../server/protocol/safe.ts";
 import { FailedAction, type Chain } from "./chain.ts";
 import { WAIT_MS } from "./following.ts";
+import { findOwnTransactions } from "./ownTransactions.ts";
 import { codesIn, walletFaultOf } from "./walletFault.ts";
 
 // Sends several calls as one transaction, which the wallet builds (EIP-5792). Either all of them take effect, or none.
@@ -18,6 +19,8 @@ export interface SentBatch {
   readonly calls: readonly Call[];
   /** The batch can only be in a later block. */
   readonly sentBlock: number;
+  /** The account's next nonce after that block. */
+  readonly nonce: number;
 }
 
 interface Status {
@@ -31,8 +34,6 @@ interface Status {
 /** The codes with which a wallet turns a batch down before it sends anything: those of EIP-5792, and of a bad request. */
 const REFUSALS: readonly unknown[] = [5700, 5710, 5740, 5750, 5760, -32_600, -32_602];
 const PATIENT = { pollMs: 1000, patienceMs: 20_000 };
-/** The most blocks that are read to find a batch which its wallet has lost sight of. */
-const MAX_LOOK_COUNT = 300;
 
 /** Whether the wallet sends atomic batches for this account on this chain. */
 export async function batchingOf({ wallet, account, chainId }: Sender): Promise<Batching> {
@@ -49,8 +50,10 @@ export async function batchingOf({ wallet, account, chainId }: Sender): Promise<
  * Hands calls to the wallet. It throws only if they were certainly not sent. After any other error the batch is
  * returned, because it may be on its way.
  */
-export async function sendBatch({ wallet, account, chainId }: Sender, calls: readonly Call[], sentBlock: number) {
-  const sent: SentBatch = { id: hexlify(randomBytes(32)), calls, sentBlock };
+export async function sendBatch(sender: Sender, calls: readonly Call[], sentBlock: number) {
+  const { wallet, provider, account, chainId } = sender;
+  const nonce = await provider.getTransactionCount(account, sentBlock);
+  const sent: SentBatch = { id: hexlify(randomBytes(32)), calls, sentBlock, nonce };
   const batch = {
     version: "2.0.0",
     id: sent.id,
@@ -118,20 +121,16 @@ async function receiptsOf(provider: Sender["provider"], named: NonNullable<Statu
 }
 
 /** A function that looks in the new blocks for a transaction of the account to itself with these calls. */
-function searchFor({ provider, account }: Sender, { calls, sentBlock }: SentBatch) {
-  const isOwn = (address: string | null) => address?.toLowerCase() === account.toLowerCase();
-  let next = sentBlock + 1;
+function searchFor({ provider, account }: Sender, { calls, sentBlock, nonce }: SentBatch) {
+  let afterBlock = sentBlock;
   return async (): Promise<TransactionReceipt[] | undefined> => {
-    for (const last = Math.min(await provider.getBlockNumber(), sentBlock + MAX_LOOK_COUNT); next <= last; next++) {
-      const { prefetchedTransactions } = (await provider.getBlock(next, true))!;
-      const found = prefetchedTransactions.find(
-        (one) => isOwn(one.from) && isOwn(one.to) && carriesCalls(one.data, calls),
-      );
-      if (found === undefined) continue;
-      const { receipt } = await inclusionOf(provider, found.hash);
-      // An account without code takes any data, and does nothing.
-      return receipt === undefined || (receipt.status === 1 && receipt.logs.length === 0) ? undefined : [receipt];
-    }
-    return undefined;
+    const toBlock = await provider.getBlockNumber();
+    const own = await findOwnTransactions(provider, account, { afterBlock, toBlock, nonce });
+    const found = own.find((one) => one.to === one.from && carriesCalls(one.data, calls));
+    afterBlock = found === undefined ? Math.max(afterBlock, toBlock) : found.blockNumber! - 1;
+    if (found === undefined) return undefined;
+    const { receipt } = await inclusionOf(provider, found.hash);
+    // An account without code takes any data, and does nothing.
+    return receipt === undefined || (receipt.status === 1 && receipt.logs.length === 0) ? undefined : [receipt];
   };
 }

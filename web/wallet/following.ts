@@ -2,20 +2,22 @@ import type { Provider, TransactionReceipt, TransactionResponse } from "ethers";
 import { inclusionOf, isNonceMined } from "../../server/protocol/mined.ts";
 import { hasInnerFailure, isContractCode } from "../../server/protocol/safe.ts";
 import { FailedAction } from "./chain.ts";
+import { findOwnTransactions } from "./ownTransactions.ts";
 import { walletFaultOf } from "./walletFault.ts";
 
 // Follows a transaction until it has an outcome. A wallet's "speed up" and "cancel" send another transaction with the
 // same account and nonce, so the first hash may never get into a block.
 
 /** What a wallet sent. `nonce` is the least one that the wallet can have used. */
-export type Sent = Pick<TransactionResponse, "hash" | "from" | "to" | "data" | "value" | "nonce">;
+export type Sent = Pick<TransactionResponse, "hash" | "from" | "to" | "data" | "value" | "nonce"> & {
+  /** The newest block before the wallet's prompt. */
+  readonly sentBlock?: number;
+};
 
 /** How often the node is asked, and how long it may fail in a row before the visitor is told. */
 const PATIENT = { pollMs: 1000, patienceMs: 60_000 };
 /** How long a transaction may stay outside a block. The owners of a contract account get a week to sign. */
 export const WAIT_MS = { key: 3_600_000, contract: 604_800_000 };
-/** A node behind a balancer can be some blocks late. */
-const LATE_BLOCKS = 3;
 
 /**
  * Waits until a transaction, or the same one with other fees, is in a block. Throws if it reverted or failed inside a
@@ -65,7 +67,7 @@ function lookFor(
 ): () => Promise<TransactionReceipt | undefined> {
   /** What the wallet really sent: visitors can change the amount of an approval there. */
   let known: TransactionResponse | undefined;
-  let nextBlock: number | undefined;
+  let afterBlock = sent.sentBlock ?? 0;
   return async () => {
     const { receipt } = await inclusionOf(provider, sent.hash);
     if (receipt !== undefined) return receipt;
@@ -76,22 +78,16 @@ function lookFor(
     if (known !== undefined && known.from !== sent.from) return undefined;
 
     const asked = known ?? sent;
-    const head = await provider.getBlockNumber();
-    const isWaiting = !(await isNonceMined(provider, sent.from, asked.nonce, head));
-    if (nextBlock === undefined || isWaiting) nextBlock = Math.max(0, head - LATE_BLOCKS);
-    if (isWaiting) return undefined;
-    for (; nextBlock <= head; nextBlock++) {
-      const block = await provider.getBlock(nextBlock, true);
-      if (block === null) return undefined;
-      const found = block.prefetchedTransactions.find((other) => isSuccessor(asked, known?.nonce, other));
-      if (found === undefined) continue;
-      const { receipt: outcome } = await inclusionOf(provider, found.hash);
-      if (outcome === undefined) return undefined;
-      if (isSame(asked, found)) return outcome;
-      const facts = { hash: sent.hash, replacedBy: found.hash };
-      throw new FailedAction(isCancelling(found) ? "Transaction_Cancelled" : "Transaction_Replaced", facts);
-    }
-    return undefined;
+    const toBlock = await provider.getBlockNumber();
+    if (!(await isNonceMined(provider, sent.from, asked.nonce, toBlock))) return undefined;
+    const own = await findOwnTransactions(provider, sent.from, { afterBlock, toBlock, nonce: asked.nonce });
+    const found = own.find((other) => isSuccessor(asked, known?.nonce, other));
+    afterBlock = found === undefined ? Math.max(afterBlock, toBlock) : found.blockNumber! - 1;
+    if (found === undefined) return undefined;
+    const { receipt: outcome } = await inclusionOf(provider, found.hash);
+    if (outcome === undefined || isSame(asked, found)) return outcome;
+    const facts = { hash: sent.hash, replacedBy: found.hash };
+    throw new FailedAction(isCancelling(found) ? "Transaction_Cancelled" : "Transaction_Replaced", facts);
   };
 }
 
@@ -100,9 +96,7 @@ function lookFor(
  * the same call and a cancellation count.
  */
 function isSuccessor(sent: Sent, nonce: number | undefined, other: TransactionResponse): boolean {
-  if (other.from !== sent.from) return false;
-  if (nonce !== undefined) return other.nonce === nonce;
-  return other.nonce >= sent.nonce && (isSame(sent, other) || isCancelling(other));
+  return nonce === undefined ? isSame(sent, other) || isCancelling(other) : other.nonce === nonce;
 }
 
 function isSame(sent: Sent, { to, data, value }: TransactionResponse): boolean {

@@ -12,6 +12,7 @@ export type WalletFault =
   | "Wallet_OtherChain"
   | "Wallet_Offline"
   | "Wallet_NoGas"
+  | "Wallet_Unconfirmed"
   | "Wallet_NarrowSearch";
 
 /** A fault that the portal itself found, for example a wallet that stays on another chain. */

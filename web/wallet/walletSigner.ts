@@ -6,21 +6,28 @@ import {
   type TransactionResponseParams,
 } from "ethers";
 import { demandSize, gasLimitOn } from "../../server/protocol/gasLimit.ts";
+import { kindOf } from "../../server/protocol/nodeError.ts";
 import { isContractCode } from "../../server/protocol/safe.ts";
-import { walletFaultOf, WalletProblem } from "./walletFault.ts";
+import { nodeErrorIn, walletFaultOf, WalletProblem } from "./walletFault.ts";
 
 /**
  * An account of the wallet. It answers as soon as the wallet has sent a transaction. The signer of ethers also waits
  * until the node knows the transaction, and that never happens if the visitor replaces it at once.
  */
 export class WalletSigner extends JsonRpcSigner {
-  /** The `nonce` of the answer is the least one that the wallet can have used. The wallet chooses nonce and fees. */
+  /**
+   * The `nonce` of the answer is the least one that the wallet can have used, and its `sentBlock` the newest block before
+   * the prompt. The wallet chooses nonce and fees.
+   */
   override async sendTransaction(request: TransactionRequest): Promise<TransactionResponse> {
     const { provider, address } = this;
     const { to: receiver = null } = request;
     const to = receiver === null ? null : await resolveAddress(receiver, provider);
     demandSize(request.data ?? "0x");
-    const nonce = await provider.getTransactionCount(address, "pending");
+    const [nonce, sentBlock] = await Promise.all([
+      provider.getTransactionCount(address, "pending"),
+      provider.getBlockNumber(),
+    ]);
     const gasLimit = BigInt(
       request.gasLimit ?? (await gasLimitOn(provider, await this.estimateGas(request), request.data)),
     );
@@ -30,7 +37,7 @@ export class WalletSigner extends JsonRpcSigner {
     const checked = { ...request, to, chainId: (await provider.getNetwork()).chainId };
     const hash = await (isContract ? this.#propose(checked) : this.#send(checked, gasLimit));
     const known = { hash, from: address, to, data: request.data ?? "0x", value: BigInt(request.value ?? 0), nonce };
-    return new TransactionResponse(known as TransactionResponseParams, provider);
+    return Object.assign(new TransactionResponse(known as TransactionResponseParams, provider), { sentBlock });
   }
 
   /** Whether the account is a contract, such as a Safe, whose owners may take days. */
@@ -46,6 +53,9 @@ export class WalletSigner extends JsonRpcSigner {
 
   async #send(request: TransactionRequest, gasLimit: bigint): Promise<string> {
     return await this.sendUncheckedTransaction({ ...request, gasLimit }).catch(async (error: unknown) => {
+      // A node that fails may have passed the transaction on, and the wallet may list it as failed all the same.
+      const said = nodeErrorIn((error as { error?: unknown }).error);
+      if (said !== undefined && kindOf(said) === "failed") throw new WalletProblem("Wallet_Unconfirmed");
       const isPoor = walletFaultOf(error) === "Wallet_Declined" && (await this.#lacksMoney(request, gasLimit));
       throw isPoor ? new WalletProblem("Wallet_NoGas") : error;
     });
