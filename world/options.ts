@@ -6,7 +6,7 @@ import { WATTS, oneUnit, pricesPer } from "../server/protocol/files/units.ts";
 import { DEAL, GPU_MODELS, KALOS, type Quantile } from "./catalogue.ts";
 import type { ChainEngine } from "./chain.ts";
 import type { Quantiles } from "./exporter.ts";
-import { readRecords } from "./replay.ts";
+import { readDollarRecords, readRecords } from "./replay.ts";
 
 /** The options of the main job. */
 export interface RunOptions {
@@ -190,7 +190,7 @@ const PRICE_COLUMNS = {
 
 /** The newest median of each GPU, in whole cents. */
 function readPrices(file: string): Map<string, number> {
-  return readRecords(file, PRICE_COLUMNS, (records) => {
+  return readDollarRecords(file, PRICE_COLUMNS, (records) => {
     const [days, names] = [records.moments("date"), records.texts("gpu")];
     const priceNames = priceNamesOf(names);
     const medians = records.numbers("median", pricesPer("GPU-hour"));

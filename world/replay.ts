@@ -3,11 +3,13 @@ import { basename } from "node:path";
 import { gunzipSync } from "node:zlib";
 
 import { readAtMost } from "../server/base/boundedFile.ts";
+import { describeCurrency } from "../server/protocol/currencyNames.ts";
 import { Records } from "../server/protocol/files/records.ts";
 import type { ColumnNames } from "../server/protocol/files/table.ts";
 import { FileFault, decodeText } from "../server/protocol/files/text.ts";
 import { printable } from "../server/protocol/printable.ts";
 import { HOUR_SEC } from "../server/protocol/seconds.ts";
+import { TableCurrencies } from "../server/protocol/tableCurrencies.ts";
 import { readExposition, type Series } from "../server/protocol/telemetry/exposition.ts";
 import { energyValueIn, isCounted, scrapeOf } from "../server/protocol/telemetry/scrape.ts";
 import { gpuModel } from "./catalogue.ts";
@@ -170,7 +172,7 @@ export function replayPower(file: string, startAt: number): Exporter {
   };
 }
 
-/** Reads a text file in any usual encoding, unpacked if its name ends in .gz. Throws if it is too large. */
+/** Reads a text file, unpacked if its name ends in .gz. Throws if it is too large. */
 export function readText(file: string): string {
   return located(file, () => decodeText(readBytes(file)));
 }
@@ -179,13 +181,28 @@ export function readText(file: string): string {
 export function readRecords<C extends string, T>(
   file: string,
   names: ColumnNames<C>,
-  read: (records: Records<C>) => T,
+  read: (records: Records<C>, bytes: Uint8Array) => T,
 ): T {
   return located(file, () => {
-    const records = new Records(readBytes(file), names);
-    const result = read(records);
+    const bytes = readBytes(file);
+    const records = new Records(bytes, names);
+    const result = read(records, bytes);
     for (const note of records.notes()) process.stderr.write(`rackbond: ${file}: ${printable(note)}\n`);
     return result;
+  });
+}
+
+/** As `readRecords`, for a table of prices, which must name no other currency than the dollar. */
+export function readDollarRecords<C extends string, T>(
+  file: string,
+  names: ColumnNames<C>,
+  read: (records: Records<C>) => T,
+): T {
+  return readRecords(file, names, (records, bytes) => {
+    const [named, dollar] = [new TableCurrencies(bytes, names), describeCurrency("USD")];
+    for (const line of records.lines) named.requireOwn(line, dollar, "give the price in USD");
+    records.markUsed(named.places);
+    return read(records);
   });
 }
 

@@ -1,5 +1,8 @@
+import type { OwnCurrency } from "../protocol/currencyNames.ts";
 import { plainName, readTable, type ColumnNames } from "../protocol/files/table.ts";
 import { decodeText, FileFault } from "../protocol/files/text.ts";
+import { findCurrencyBeside, listCurrenciesIn, TableCurrencies } from "../protocol/tableCurrencies.ts";
+import type { InvoiceRow } from "./repeatedInvoices.ts";
 
 // Exports of accounting programs say beside an amount what it is: its currency, its scale, or that the document is void or
 // a credit note. Such a row must not count at its face value, and nothing here converts it.
@@ -8,6 +11,7 @@ import { decodeText, FileFault } from "../protocol/files/text.ts";
 interface Cell {
   /** Its column's title, as `plainName` writes it. */
   readonly title: string;
+  readonly titleCurrencies: readonly string[];
   readonly text: string;
   readonly isNegative: boolean;
 }
@@ -21,10 +25,6 @@ interface Rule {
   readonly remedy: string;
 }
 
-const CODES = Intl.supportedValuesOf("currency");
-/** Other columns than a currency's are searched only for these, because codes such as AMD and MAD are also names. */
-const USUAL_CODES =
-  "USD EUR GBP JPY CAD AUD NZD CHF CNY RMB HKD SGD TWD KRW INR SEK NOK DKK PLN CZK BRL MXN AED SAR ILS ZAR";
 const SCALE = /\b(?:cents?|thousands?|millions?|tausend|000s)\b|['’]000\b|千円|万円|千ドル/i;
 const VOID =
   /^(?:void(?:ed)?|cancel(?:l?ed)?|deleted|draft|reversed|rejected|refunded|duplicate|quot(?:e|ation)|estimate|proforma(?:invoice)?|purchaseorder|storniert|entwurf|angebot|取消済?み?|無効|下書き|見積書?)$/;
@@ -35,37 +35,9 @@ const YES = /^(?:y|yes|true|x|1|ja|はい)$/;
 const ZERO = /^(?:[^\p{L}1-9]*|no?|false|none)$/iu;
 const ONE = /^1(?:[.,]0+)?$/;
 
-/** The spellings of a token's currency. A stablecoin's symbol has the currency's code in it, as USDC and JPYC do. */
-function listSpellings(symbol: string): string[] {
-  const code = CODES.find((one) => symbol.startsWith(one)) ?? CODES.find((one) => symbol.endsWith(one));
-  if (code === undefined) return [symbol];
-  const written = (["symbol", "name"] as const).flatMap((currencyDisplay) =>
-    [1, 2].map((count) => {
-      const format = new Intl.NumberFormat("en", {
-        style: "currency",
-        currency: code,
-        currencyDisplay,
-        maximumFractionDigits: 0,
-      });
-      return format.formatToParts(count).find(({ type }) => type === "currency")!.value;
-    }),
-  );
-  return [symbol, code, ...written, ...(code === "USD" ? ["US$"] : []), ...(code === "JPY" ? ["円"] : [])];
-}
-
-function makeRules(symbol: string) {
-  const own = listSpellings(symbol).map((text) => text.toLowerCase());
-  const isOwn = (text: string) => own.includes(text.toLowerCase());
-  const foreign = new Set(USUAL_CODES.split(" ").filter((code) => !isOwn(code)));
-  const isForeign = (text: string) => foreign.has(text) || (/^[A-Z]{0,2}\p{Sc}$/u.test(text) && !isOwn(text));
-  const converting = `give the amount in ${symbol || "the settlement token"}`;
-  const rules: Rule[] = [
-    {
-      titles: /currency(?:code|name|id|iso|isocode|symbol)?$|^(?:curr?|ccy|währung|devise|moneda|valuta)$|通貨/,
-      allows: isOwn,
-      isBroken: ({ text }) => isForeign(text),
-      remedy: `${converting}, and then correct or empty this cell`,
-    },
+function makeRules(own: OwnCurrency, converting: string): Rule[] {
+  const isForeign = (text: string | undefined) => text !== undefined && !own.isNamedBy(text);
+  return [
     {
       titles: /^(?:exchange|fx|currency|conversion)rate$|^(?:wechsel)?kurs$|為替/,
       allows: (text) => ONE.test(text),
@@ -102,45 +74,58 @@ function makeRules(symbol: string) {
       },
       remedy: "give a credit note as a negative amount",
     },
+    {
+      // A tax or a net amount in another currency shows that the invoice is in it.
+      isBroken: ({ text, titleCurrencies }) =>
+        isForeign(findCurrencyBeside(text)) ||
+        (/^[^\p{L}]*[1-9][^\p{L}]*$/u.test(text) && titleCurrencies.some(isForeign)),
+      remedy: `${converting}, and then empty this cell`,
+    },
   ];
-  const isOddHeading = (text: string) => SCALE.test(text) || text.split(/[^A-Z\p{Sc}a-z]+/u).some(isForeign);
-  return { rules, isOddHeading, converting };
 }
 
 /**
- * Throws a `FileFault` for the first row that is not a plain amount of the token. `amounts` has the rows that count, by
- * their line. Returns the places of the columns whose every cell was judged.
+ * Throws a `FileFault` for the first row that is not a plain amount of the token. Of the table's rows, only `rows` count.
+ * Returns the places of the columns whose every cell was judged.
  */
 export function requirePlainAmounts(
   bytes: Uint8Array,
   columns: ColumnNames,
-  amounts: ReadonlyMap<number, bigint>,
-  symbol: string,
+  rows: readonly InvoiceRow[],
+  currency: OwnCurrency,
 ): number[] {
-  const { rules, isOddHeading, converting } = makeRules(symbol);
-  let others: { place: number; shown: string; title: string; own: Rule | undefined }[] = [];
+  const converting = `give the amount in ${currency.symbol || "the settlement token"}`;
+  const rules = makeRules(currency, converting);
+  const named = new TableCurrencies(bytes, columns);
+  const amounts = new Map(rows.map(({ line, assets }) => [line, assets]));
+  let others: { place: number; shown: string; title: string; titleCurrencies: string[]; own: Rule | undefined }[] = [];
   readTable(bytes, columns, (cells, line, titles) => {
     if (titles !== undefined) {
       const odd = decodeText(bytes)
         .split(/\r\n?|\n/, line - 1)
-        .findIndex(isOddHeading);
+        .findIndex((heading) => SCALE.test(heading));
       if (odd !== -1)
-        throw new FileFault(
-          `this heading names another currency or a scale; ${converting} in each row, and delete the heading`,
-          odd + 1,
-        );
+        throw new FileFault(`this heading names a scale; ${converting} in each row, and delete the heading`, odd + 1);
       others = titles.flatMap((shown, place) => {
         const title = plainName(shown);
         const own = rules.find((rule) => rule.titles?.test(title));
-        return Object.hasOwn(columns, cells[place]!) ? [] : { place, shown: shown || `#${place + 1}`, title, own };
+        if (Object.hasOwn(columns, cells[place]!)) return [];
+        return {
+          place,
+          shown: shown || `#${place + 1}`,
+          title,
+          titleCurrencies: listCurrenciesIn(shown.toUpperCase()),
+          own,
+        };
       });
     }
     const assets = amounts.get(line);
     if (assets === undefined) return true;
-    for (const { place, shown, title, own } of others) {
+    named.requireOwn(line, currency, converting);
+    for (const { place, shown, title, titleCurrencies, own } of others) {
       const text = (cells[place] ?? "").normalize("NFKC");
       if (text === "") continue;
-      const cell = { title, text, isNegative: assets <= 0n };
+      const cell = { title, titleCurrencies, text, isNegative: assets <= 0n };
       const broken = own?.allows?.(text) === false ? own : rules.find((rule) => rule.isBroken?.(cell));
       if (broken === undefined) continue;
       const found = `the column ${shown.slice(0, 40)} has ${JSON.stringify(text.slice(0, 40))}`;
@@ -151,5 +136,5 @@ export function requirePlainAmounts(
     }
     return true;
   });
-  return others.flatMap(({ place, own }) => (own === undefined ? [] : place));
+  return [...named.places, ...others.flatMap(({ place, own }) => (own === undefined ? [] : place))];
 }

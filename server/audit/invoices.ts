@@ -1,12 +1,14 @@
 import { concat, getBytes } from "ethers";
 
 import type { Hex } from "../protocol/bytes.ts";
-import { Records } from "../protocol/files/records.ts";
+import { describeCurrency, type OwnCurrency } from "../protocol/currencyNames.ts";
+import { Records, someOf, type Units } from "../protocol/files/records.ts";
 import { FileFault } from "../protocol/files/text.ts";
 import { keccakHex } from "../protocol/keccak.ts";
 import type { Unit } from "../wording/refusals/telling.ts";
 import { formatSigned, parseScaled } from "../protocol/units.ts";
 import { requirePlainAmounts } from "./invoiceRows.ts";
+import { refuseRepeats, type InvoiceRow } from "./repeatedInvoices.ts";
 
 // The invoices that an auditor saw for lots, compared with the costs that their operators registered. Draws and values
 // rest on those costs, and no contract can check them.
@@ -22,6 +24,8 @@ const COLUMNS = {
   amount: ["sum", "total"],
   seller: ["vendor", "supplier"],
 } as const;
+/** A column such as "Amount USD" has the name `own amount`. */
+type Column = keyof typeof COLUMNS | "own amount";
 
 export interface InvoiceFile {
   readonly name: string;
@@ -34,7 +38,7 @@ export interface Invoices {
   readonly fileCount: number;
   /** By lot: the sum of its rows. */
   readonly sums: ReadonlyMap<bigint, bigint>;
-  /** What of the list was not used. */
+  /** What of the list was not used, or needs a look. */
   readonly notes: readonly string[];
 }
 
@@ -58,38 +62,63 @@ export function readInvoices(files: readonly InvoiceFile[], decimalCount: number
   const hashes = [...new Set(files.map(({ bytes }) => keccakHex(bytes)))].sort();
   const hash = keccakHex(getBytes(concat(hashes)));
   try {
-    const records = new Records(list.bytes, COLUMNS, MAX_ROW_COUNT);
-    const { sums, byLine } = sumsIn(records, decimalCount);
-    records.markUsed(requirePlainAmounts(list.bytes, COLUMNS, byLine, symbol));
+    const own = describeCurrency(symbol);
+    const columns = { ...COLUMNS, "own amount": listAmountTitles(own) };
+    const records = new Records<Column>(list.bytes, columns, MAX_ROW_COUNT);
+    const rows = readRows(records, decimalCount, own);
+    const twins = refuseRepeats(rows);
+    if (twins.length > 0)
+      records.note(
+        `only the seller tells these rows apart, so check that each is an invoice of its own: line ${someOf(twins)}`,
+      );
+    records.markUsed(requirePlainAmounts(list.bytes, columns, rows, own));
+    const sums = new Map<bigint, bigint>();
+    for (const { lot, assets } of rows) sums.set(BigInt(lot), (sums.get(BigInt(lot)) ?? 0n) + assets);
     return { hash, fileCount: hashes.length, sums, notes: records.notes().map((text) => `${list.name}: ${text}`) };
   } catch (error) {
     throw error instanceof FileFault ? new FileFault(error.in(list.name)) : error;
   }
 }
 
-function sumsIn(records: Records<keyof typeof COLUMNS>, decimalCount: number) {
-  const [lots, numbers, amounts] = [records.texts("lot"), records.texts("invoice"), records.decimals("amount")];
+/** The titles that name an amount with the token's currency. In a title, a sign alone counts as punctuation. */
+function listAmountTitles({ spellings }: OwnCurrency): string[] {
+  const names = spellings.filter((name) => /\p{L}/u.test(name)).flatMap((name) => [name, `${name}s`]);
+  return ["amount", ...COLUMNS.amount].flatMap((word) => [
+    `${word} in $`,
+    ...names.flatMap((name) => [`${word} ${name}`, `${word} in ${name}`, `${name} ${word}`]),
+  ]);
+}
+
+function readRows(records: Records<Column>, decimalCount: number, own: OwnCurrency): InvoiceRow[] {
+  const token = own.symbol || "the settlement token";
+  const units: Units = {
+    usual: token,
+    // Other marks change the number: SAP writes a minus after it.
+    factorOf: (unit) =>
+      /^(?:[\p{L}\p{Sc} .]|\b-\b)+$/u.test(unit) && own.isNamedBy(unit.replace(/^in /i, "")) ? 1 : undefined,
+  };
+  const [lots, numbers] = [records.texts("lot"), records.texts("invoice")];
+  const given = (["amount", "own amount"] as const).filter((name) => records.has(name));
+  const [name = "amount", second] = given;
+  const [amounts, texts] = [records.decimals(name, units), records.texts(name)];
+  const seconds = second === undefined ? amounts : records.decimals(second, units);
   const sellers = records.has("seller") ? records.texts("seller") : [];
-  const sums = new Map<bigint, bigint>();
-  const byLine = new Map<number, bigint>();
-  const firstLines = new Map<string, number>();
-  for (const [row, line] of records.lines.entries()) {
-    const [lot = "", number = "", amount = ""] = [lots[row], numbers[row], amounts[row]];
+  return records.lines.map((line, row) => {
+    const [lot = "", number = "", seller = ""] = [lots[row], numbers[row], sellers[row]];
     if (!/^[1-9]\d{0,17}$/.test(lot))
       throw new FileFault("this row names no lot; fill in the lot's id, or delete the row if it is a total", line);
     if (number === "") throw new FileFault("this row names no invoice; fill in its number", line);
-    const assets = parseScaled(amount, decimalCount);
-    if (assets === null)
-      throw new FileFault("this row has no amount; write a number of the settlement token, without a currency", line);
-    const key = JSON.stringify([lot, number, sellers[row]]).toLowerCase();
-    const firstLine = firstLines.get(key);
-    if (firstLine !== undefined)
-      throw new FileFault(`line ${firstLine} has this invoice for lot ${lot} too; put its sum in one row`, line);
-    firstLines.set(key, line);
-    byLine.set(line, assets);
-    sums.set(BigInt(lot), (sums.get(BigInt(lot)) ?? 0n) + assets);
-  }
-  return { sums, byLine };
+    const assets = parseScaled(amounts[row] ?? "", decimalCount);
+    // The digit of a symbol such as USD1 would join the number.
+    if (assets === null || (/\d$/.test(token) && texts[row]!.toUpperCase().includes(`${token.toUpperCase()} `)))
+      throw new FileFault(`this row has no amount in ${token}; write it as a plain number of that token`, line);
+    if (parseScaled(seconds[row] ?? "", decimalCount) !== assets)
+      throw new FileFault(
+        `the columns ${given.map((one) => records.titleOf(one)).join(" and ")} differ; keep only the one with the cost in ${token}`,
+        line,
+      );
+    return { line, lot, number, seller, assets };
+  });
 }
 
 /** Whether a lot was registered with more than its invoices show. */

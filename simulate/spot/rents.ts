@@ -7,7 +7,7 @@ import { pricesPer } from "../../server/protocol/files/units.ts";
 import { DAY_SEC } from "../../server/protocol/seconds.ts";
 import { BPS } from "../../server/protocol/units.ts";
 import { GPU_MODELS } from "../../world/catalogue.ts";
-import { readRecords } from "../../world/replay.ts";
+import { readDollarRecords } from "../../world/replay.ts";
 import { DAY_COUNT } from "./scenario.ts";
 
 /** What a GPU-hour costs elsewhere on each day of a run. Buyers compare with it, and the index is fixed at it. */
@@ -29,7 +29,7 @@ const FLAT_DOLLARS = "3.20";
 
 /** The first four weeks of the model's daily medians. A day without one has that of the day before. */
 export function readRents(file: string): Rents {
-  return readRecords(file, COLUMNS, (records) => {
+  return readDollarRecords(file, COLUMNS, (records) => {
     const [dates, names] = [records.moments("date"), records.texts("gpu")];
     const medians = records.numbers("median", pricesPer("GPU-hour"));
     const days = new Map<number, { assets: bigint; line: number }>();

@@ -58,7 +58,9 @@ export function costEffects({ asset }: ActionContext, { hash, notes }: Invoices,
   return [
     { label: WORDS.invoiced, after: exact(check.invoicedAssets, asset), tone: "good" },
     { label: WORDS.hash, after: hash },
-    ...(notes.length === 0 ? [] : [{ label: { en: "Left out", ja: "対象外" }, after: notes.join("; ") }]),
+    ...(notes.length === 0
+      ? []
+      : [{ label: { en: "Notes on the list", ja: "一覧に関する注記" }, after: notes.join("; ") }]),
   ];
 }
 

@@ -1,11 +1,8 @@
 import { catalogued } from "../../protocol/hardware/gpuModels.ts";
-import { partyKey } from "../../protocol/partyNames.ts";
+import { firmKey, partyKey } from "../../protocol/partyNames.ts";
 import type { Written } from "./fields.ts";
 import { applying } from "./figureTexts.ts";
 import type { Deal } from "./types.ts";
-
-const LEGAL_FORM =
-  /\b(?:the|inc|incorporated|corp|corporation|co|llc|lp|ltd|limited|plc|pte|pty|gmbh|ag|sas?|[bn]v|ab|oy|kk)\b|株式会社|合同会社|\(株\)/gi;
 
 /** Says which names of a deal file count as one and which do not, because two lessees look much safer than one. */
 export function nameNotesOf(file: Written, { lots, leases }: Deal): string[] {
@@ -18,7 +15,7 @@ export function nameNotesOf(file: Written, { lots, leases }: Deal): string[] {
     ...alike(lessees, partyKey).map(
       (names) => `${names} count as one lessee, and default together. If they are not one, give them distinct names.`,
     ),
-    ...alike(distinct, (name) => partyKey(name.normalize("NFKC").replaceAll(".", "").replace(LEGAL_FORM, ""))).map(
+    ...alike(distinct, firmKey).map(
       (names) => `${names} count as different lessees. If they are one firm or group, give them one name.`,
     ),
     leases.length > 1 &&

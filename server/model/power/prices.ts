@@ -1,7 +1,9 @@
+import { describeCurrency, findCurrency } from "../../protocol/currencyNames.ts";
 import { Records, someOf } from "../../protocol/files/records.ts";
 import { FileFault } from "../../protocol/files/text.ts";
 import { oneUnit, pricesPer } from "../../protocol/files/units.ts";
 import { HOUR_SEC } from "../../protocol/seconds.ts";
+import { TableCurrencies } from "../../protocol/tableCurrencies.ts";
 import type { PricedHour } from "./dispatch.ts";
 
 // Reads the table of prices that the dispatch helper works from (docs/guide/power.md).
@@ -48,7 +50,7 @@ export function readPrices(bytes: Uint8Array, gpuCount: number, note?: (text: st
   const hours = hoursIn(table);
   if (hours.length > MAX_HOUR_COUNT)
     throw new FileFault(`the table has ${hours.length} hours; split it into files of at most ${MAX_HOUR_COUNT}`);
-  const currencies = new Set<string>();
+  const currencies = listNamedCurrencies(table, new TableCurrencies(bytes, COLUMNS));
   const optional = (name: Column) => (table.has(name) ? numbersIn(table, name, currencies) : []);
   const power = numbersIn(table, "power", currencies);
   const [compute, mining, response] = [optional("compute"), optional("mining"), optional("demand_response")];
@@ -99,6 +101,15 @@ export function readPrices(bytes: Uint8Array, gpuCount: number, note?: (text: st
   if (partLines.size > 0) table.note(`prices for only a part of an hour are not used: line ${someOf([...partLines])}`);
   for (const text of table.notes()) note?.(text);
   return priced;
+}
+
+/** The codes of the currencies that a heading or a column of their own names. */
+function listNamedCurrencies(table: Records<Column>, named: TableCurrencies): Set<string> {
+  table.markUsed(named.places);
+  const usual = ["USD", "EUR", "GBP", "JPY"].map(describeCurrency);
+  const texts = new Set(table.lines.flatMap((line) => named.listAt(line).map(({ text }) => text)));
+  const codeOf = (text: string) => usual.find((one) => one.isNamedBy(text))?.symbol ?? findCurrency(text) ?? text;
+  return new Set([...texts].map(codeOf));
 }
 
 /** The whole hours of the table, in order. Its rows may be in any order, and may be named by their end. */

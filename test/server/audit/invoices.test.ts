@@ -36,6 +36,153 @@ describe("an auditor's invoices", () => {
       expect(() => readInvoices(files, 6)).to.throw("exactly one file");
   });
 
+  describe("that repeat", () => {
+    const readRows = (...rows: string[]) => read("lot;invoice;vendor;amount", ...rows.map((row) => `4;${row}`));
+    const REPEATED = "list.csv:3: line 2 has this invoice for lot 4 too";
+
+    it("are refused in any spelling of the number, whatever their amounts", () => {
+      for (const number of [
+        "re-2026-0117",
+        "RE 2026 / 117",
+        "RE2026–00117",
+        "ＲＥー２０２６ー０１１７",
+        "RE-2026-01\u200b17",
+        "#RE-2026-0117",
+        "Invoice No. RE-2026-0117",
+        "№ RE-2026-0117",
+        "'RE-2026-0117",
+      ])
+        for (const amount of [500, 420])
+          expect(() => readRows("RE-2026-0117;One;500", `${number};One;${amount}`), number).to.throw(REPEATED);
+    });
+
+    it("are refused with a similar number only if their amounts are equal", () => {
+      for (const number of ["2026-0117", "RE20260117", "2026117", "0117", "RE-2026-0117 (copy)", "20260117.0"]) {
+        const readWith = (amount: number) => readRows("RE-2026-0117;One;500", `${number};One;${amount}`);
+        expect(() => readWith(500), number).to.throw(REPEATED);
+        expect(readWith(420).sums.get(4n), number).to.equal(920_000_000n);
+      }
+    });
+
+    it("are refused in any spelling of the seller, and never with the advice to add them up", () => {
+      for (const seller of ["SOCIETE  EXEMPLE", "Société Exemple, S.A.", "株式会社Société Exemple", "Exemple", ""])
+        expect(() => readRows("7;Société Exemple;500", `7;${seller};500`), seller)
+          .to.throw(REPEATED)
+          .with.property("message")
+          .that.contains("keep one row")
+          .and.does.not.match(/\bsum\b|\badd/);
+    });
+
+    it("count if they are different invoices of one amount", () => {
+      for (const [one, other] of [
+        ["2026-117", "2026-118"],
+        ["2025-117", "2026-117"],
+        ["2026-1-11", "2026-11-1"],
+        ["117-1", "117-2"],
+        ["117A", "117B"],
+        ["DE-117", "US-117"],
+        ["117", "1170"],
+        ["A", "AB"],
+        ["117 2026-01-05", "117 2026-02-05"],
+      ]) {
+        const { sums, notes } = readRows(`${one};One;500`, `${other};One;500`);
+        expect([sums.get(4n), notes], one).to.deep.equal([1_000_000_000n, []]);
+      }
+      expect(readRows("7;One;500", "7;One;-100").sums.get(4n)).to.equal(400_000_000n);
+    });
+
+    it("count for two sellers, with a note if the amounts are equal too", () => {
+      const { sums, notes } = readRows("7;One;500", "07;Other;500", "7;Third;1");
+      expect(sums.get(4n)).to.equal(1_001_000_000n);
+      expect(notes).to.have.length(1);
+      expect(notes[0]).to.contain("line 2 and 3");
+    });
+  });
+
+  describe("that name a currency", () => {
+    const sumOf = (symbol: string, ...rows: string[]) =>
+      readInvoices([fileOf("list.csv", ...rows)], 6, symbol).sums.get(4n);
+    /** Each place in which an export writes the currency of an amount of 1,200.50. */
+    const listsIn = (currency: string) => [
+      [`lot,invoice,Amount (${currency})`, "4,A,1200.50"],
+      [`lot,invoice,Total [${currency}]`, "4,A,1200.50"],
+      [`lot,invoice,Amount ${currency}`, "4,A,1200.50"],
+      [`lot,invoice,Amount in ${currency}`, "4,A,1200.50"],
+      [`lot,invoice,${currency} Amount`, "4,A,1200.50"],
+      ["lot,invoice,amount", `,,${currency}`, "4,A,1200.50"],
+      ["lot,invoice,amount", `4,A,"${currency}1,200.50"`],
+      ["lot;invoice;amount", `4;A;1.200,50 ${currency}`],
+      ["lot,invoice,amount,Currency Key", `4,A,1200.50,${currency}`],
+      ["lot,invoice,amount,Field 7", `4,A,1200.50,${currency}`],
+      [`All amounts in ${currency}`, "lot,invoice,amount", "4,A,1200.50"],
+      [`Currency:,${currency}`, "lot,invoice,amount", "4,A,1200.50"],
+      [`仕入一覧（単位：${currency}）`, "lot,invoice,amount", "4,A,1200.50"],
+    ];
+
+    it("count wherever it is the token's own", () => {
+      const own = { USDC: ["USD", "usd", "USDC", "$", "US$", "US dollars", "米ドル"], JPYC: ["JPY", "￥", "円"] };
+      for (const [symbol, spellings] of Object.entries(own))
+        for (const rows of spellings.flatMap(listsIn))
+          expect(sumOf(symbol, ...rows), rows.join(" ")).to.equal(1_200_500_000n);
+      expect(sumOf("USDC", "lot,invoice,amount", "4,A,$5", "4,B,($1)", "4,C,-USD 1")).to.equal(3_000_000n);
+      for (const cell of ["USD - United States Dollar", "U.S. Dollar", "USA", "840"])
+        expect(sumOf("USDC", "lot,invoice,amount,currency", `4,A,1,${cell}`), cell).to.equal(1_000_000n);
+    });
+
+    it("are refused wherever it is another", () => {
+      for (const rows of ["HUF", "huf", "TRY", "€", "CA$", "euros", "Canadian dollars", "円"].flatMap(listsIn))
+        expect(() => sumOf("USDC", ...rows), rows.join(" ")).to.throw(/^list\.csv/);
+      expect(() => sumOf("USDC", "Beträge in TEUR", "lot,invoice,amount", "4,A,1")).to.throw('currency "TEUR"');
+      for (const cell of ["HUF - Forint", "AMD"])
+        expect(() => sumOf("USDC", "lot,invoice,amount,K2", `4,A,1,${cell}`)).to.throw(`the column K2 has "${cell}"`);
+      for (const rows of listsIn("$")) expect(() => sumOf("JPYC", ...rows), rows.join(" ")).to.throw(/^list\.csv/);
+    });
+
+    it("are refused for any other value under the titles that exports give a currency", () => {
+      const titles = [
+        "Crcy",
+        "WAERS",
+        "Curr.",
+        "DocCur",
+        "Currency of document",
+        "WKZ Umsatz",
+        "Belegwährung",
+        "Pénznem",
+      ];
+      for (const title of [...titles, "取引通貨コード", "币种", "통화"])
+        for (const cell of ["Ft", "348"])
+          expect(() => sumOf("USDC", `lot,invoice,amount,${title}`, `4,A,1,${cell}`), title).to.throw(
+            `list.csv:2: the column ${title} has "${cell}"`,
+          );
+    });
+
+    it("are refused if another amount shows that theirs is not the token's", () => {
+      for (const [title, cell] of [
+        ["Tax (HUF)", "20"],
+        ["Gross", "120 HUF"],
+        ["Amount (USD)", "0.27"],
+      ])
+        expect(() => sumOf("USDC", `lot,invoice,amount,${title}`, `4,A,100,${cell}`), title).to.throw("list.csv:2:");
+    });
+
+    it("are refused if more than the currency stands beside the number", () => {
+      for (const cell of ["100- USD", "USD 100-", "100 USD CR", "$100k", "100 USD/h"])
+        expect(() => sumOf("USDC", "lot,invoice,amount", `4,A,${cell}`), cell).to.throw("this row has no amount");
+      expect(() => sumOf("USD1", "lot,invoice,amount", "4,A,USD1 100")).to.throw("this row has no amount");
+      expect(() => sumOf("USDC", "lot,invoice,Amount (USD '000)", "4,A,1")).to.throw("is unknown");
+    });
+
+    it("count beside words that only look like one", () => {
+      const rows = [
+        "ALL BILLS of Euro Hosting for GPUs (AMD) in MAD",
+        "lot,invoice,amount,Amount in local currency,Current status,Tax code,Note,Valuta",
+        "4,A,1,1,Paid,STD,TOP,05.01.2026",
+        "4,B,2,2.00,Paid,STD,late,06.01.2026",
+      ];
+      expect(sumOf("USDC", ...rows)).to.equal(3_000_000n);
+    });
+  });
+
   describe("with further columns of an accounting program", () => {
     const readIn = (symbol: string, ...rows: string[]) => readInvoices([fileOf("list.csv", ...rows)], 6, symbol);
     const readWith = (title: string, cell: string, amount = "100", symbol = "tUSD") =>

@@ -1,0 +1,85 @@
+import { FileFault } from "../protocol/files/text.ts";
+import { firmKey, partyKey } from "../protocol/partyNames.ts";
+
+// Finds an invoice that a list has twice for one lot, however its number and its seller are spelled. Numbers that are only
+// similar count as one if the amounts are equal too, so that 117-A and 117 stay two invoices if their amounts differ.
+
+export interface InvoiceRow {
+  readonly line: number;
+  readonly lot: string;
+  readonly number: string;
+  readonly seller: string;
+  readonly assets: bigint;
+}
+
+/** The words that people put before a number. */
+const LABEL = /^(?:INVOICE|INV|BILL|RECHNUNGS?|FACTURE|NUMBER|NUMMER|NO|NR|請求書?|番号|第|号)+$/;
+/** A row is compared with this many similar ones, which keeps a long list fast. */
+const MAX_SIMILAR_COUNT = 100;
+
+function parseRow(row: InvoiceRow) {
+  // Japanese keyboards give the mark of a long vowel for a dash, and spreadsheets give a number decimals.
+  const text = row.number
+    .normalize("NFKC")
+    .replaceAll("ー", "-")
+    .replace(/\p{Cf}|(?<=^\d+)[.,]00?$/gu, "");
+  const runs = (text.match(/\p{N}+|[\p{L}\p{M}]+/gu) ?? []).map(partyKey).filter((run) => !LABEL.test(run));
+  const digits = runs.filter((run) => /^\d/.test(run));
+  const withoutZeros = (run: string) => run.replace(/^0+/, "");
+  const groups = digits.map(withoutZeros);
+  return {
+    ...row,
+    key: runs.map((run) => (/^\d/.test(run) ? `(${withoutZeros(run)})` : run)).join("") || text.toUpperCase(),
+    letters: runs.filter((run) => !/^\d/.test(run)).join(""),
+    groups,
+    listed: `,${groups.join()}`,
+    packed: groups.join(""),
+    joined: withoutZeros(digits.join("")),
+    firm: firmKey(row.seller),
+  };
+}
+
+type Parsed = ReturnType<typeof parseRow>;
+
+/** Whether one number may be the other with a prefix, a suffix, a year before it, or other separators. */
+function areNumbersSimilar(one: Parsed, other: Parsed): boolean {
+  if (one.key === other.key) return true;
+  const hasLetters = one.letters.includes(other.letters) || other.letters.includes(one.letters);
+  if (!hasLetters || one.joined === "") return false;
+  if (one.groups.length === other.groups.length) return one.listed === other.listed;
+  const [fewer, more] = one.groups.length < other.groups.length ? [one, other] : [other, one];
+  const isEnd = fewer.packed.length >= 3 && more.listed.endsWith(fewer.listed);
+  return isEnd || one.joined === other.joined || one.packed === other.packed;
+}
+
+/**
+ * Throws a `FileFault` for the first row that repeats an invoice. Two sellers can use one number, so rows that differ
+ * only in the seller count. Returns their lines, as "2 and 3".
+ */
+export function refuseRepeats(rows: readonly InvoiceRow[]): string[] {
+  const firsts = new Map<string, Parsed>();
+  const similar = new Map<string, Parsed[]>();
+  const twins: string[] = [];
+  for (const row of rows.map(parseRow)) {
+    // A credit note may have the number of its invoice.
+    const key = [row.lot, row.key, row.firm, row.assets < 0n].join();
+    const ends = new Set([row.joined || row.key, row.packed || row.key, row.groups.at(-1) || row.key]);
+    const lists = [...ends].map((end) => {
+      const place = [row.lot, row.assets, end].join();
+      return similar.get(place) ?? similar.set(place, []).get(place)!;
+    });
+    const alike = lists.flatMap((list) => list.filter((other) => areNumbersSimilar(row, other)));
+    const first = firsts.get(key) ?? alike.find(({ firm }) => firm.includes(row.firm) || row.firm.includes(firm));
+    if (first !== undefined) {
+      const spelling = first.number === row.number ? "" : `, as ${JSON.stringify(first.number.slice(0, 40))}`;
+      throw new FileFault(
+        `line ${first.line} has this invoice for lot ${row.lot} too${spelling}; keep one row, with the amount that the invoice itself shows for the lot. If they are two invoices, tell them apart by a column seller, or by a date after each number`,
+        row.line,
+      );
+    }
+    if (alike[0] !== undefined) twins.push(`${alike[0].line} and ${row.line}`);
+    firsts.set(key, row);
+    for (const list of lists) if (list.length < MAX_SIMILAR_COUNT) list.push(row);
+  }
+  return twins;
+}
