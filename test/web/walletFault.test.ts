@@ -58,7 +58,9 @@ describe("portal: why a wallet does not send", () => {
   });
 
   it("does not take a node's timeout for a request that waits in the wallet", async () => {
-    expect(await faultOf({ eth_sendTransaction: refusing(-32002, "request timed out") })).to.equal("Wallet_Failed");
+    expect(await faultOf({ eth_sendTransaction: refusing(-32002, "request timed out") })).to.equal(
+      "Wallet_Unconfirmed",
+    );
   });
 
   it("notices a locked wallet before it sends", async () => {
