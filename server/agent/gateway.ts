@@ -8,6 +8,7 @@ import { messageOf } from "../base/failure.ts";
 import { takeLock } from "../base/lock.ts";
 import { makeToken } from "../base/tokens.ts";
 import type { Hex } from "../protocol/bytes.ts";
+import { someOf } from "../protocol/files/records.ts";
 import { epochStartAt } from "../protocol/units.ts";
 import { startGatewayMetrics } from "./gatewayMetrics.ts";
 import { startAgentHost, type HostedNode } from "./host.ts";
@@ -20,6 +21,7 @@ import { startReceiver, type Receiver } from "./receiver.ts";
 import type { WriteLabels } from "./remoteWrite.ts";
 import { beginSealing, isSealing, shownJournalBytes } from "./sealing.ts";
 import { startSender, type OracleStatus } from "./sender.ts";
+import { openTargets } from "./targets.ts";
 
 export interface GatewaySettings {
   /** The hosts for which the gateway signs readings. Metrics of other hosts are ignored. */
@@ -36,8 +38,8 @@ export interface GatewaySettings {
   readonly folder: string;
   readonly maxJournalBytes: number;
   /**
-   * An epoch is closed 25 s after all hosts have sent something newer than its end, or at the latest this long after
-   * its end. Epochs that were over before their samples came are closed when these are complete.
+   * An epoch is closed 25 s after all hosts have sent something newer than its end, or this long after its end for the
+   * hosts that have. The others get nine minutes. Epochs that were over before their samples came are closed when these are complete.
    */
   readonly closeDelaySec: number;
   /** How long after the end of an epoch the oracles accept its readings: `maxDelaySec` of the telemetry contract. */
@@ -122,6 +124,13 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
         ),
       ),
     );
+    const targets = openTargets();
+    const fault = () => {
+      const hostnames = targets.hostsWithoutUp();
+      if (hostnames.length === 0) return undefined;
+      return `Prometheus writes no \`up\` for ${someOf(hostnames)}, so only exported_pod and jobs allocate their GPUs; keep \`up\` in write_relabel_configs`;
+    };
+    const logLasting = startLastingLog(log);
     let readingCount = 0;
     const receiver: Receiver = await startReceiver({
       ...settings.listen,
@@ -132,11 +141,12 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
         },
       },
       hostnames: [...nodeIds.keys()],
-      labels: { ...settings.labels, findHost: (gpuId) => gpuHosts.get(boardNameOf(gpuId, {})) },
+      labels: { ...settings.labels, targets, findHost: (gpuId) => gpuHosts.get(boardNameOf(gpuId, {})) },
       token: settings.token ?? keepToken(settings),
       isReadOnly: isPulling,
       nowMs: () => clock.nowMs(),
       log,
+      fault,
       onMessage: () => hours.heard(clock.nowMs()),
       isOpen(hostname, atMilliSec) {
         const epoch = epochUntil(atMilliSec);
@@ -148,6 +158,7 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
       metrics: startGatewayMetrics(async () => ({
         counts: receiver.counts(),
         unknownHostCount: receiver.unknownHostCount(),
+        withoutUpCount: targets.hostsWithoutUp().length,
         readingCount,
         journal: { ...agent.status(), byteCount: shownJournalBytes(agent.status().byteCount, nodes) },
         rejectedCount: sender.rejectedCount(),
@@ -158,6 +169,7 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
 
     const closeWritten = async () => {
       late.flush(clock.nowMs());
+      logLasting(fault(), clock.nowMs());
       const due = hours.due(clock.nowMs());
       if (due.size === 0) return 0;
       const readings = await agent.closeHosts(due);
@@ -186,6 +198,20 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
     await closing.close();
     throw error;
   }
+}
+
+/** A scrape's `up` can come a message after its other series. */
+const LASTING_MS = 60_000;
+
+/** Logs a fault once, when it has lasted. */
+function startLastingLog(log: (line: string) => void) {
+  let dueMs: number | undefined;
+  return (fault: string | undefined, nowMs: number) => {
+    dueMs = fault === undefined ? undefined : (dueMs ?? nowMs + LASTING_MS);
+    if (fault === undefined || nowMs < dueMs!) return;
+    log(fault);
+    dueMs = Infinity;
+  };
 }
 
 /** The most hours of hosts that are remembered as already logged. */

@@ -7,6 +7,7 @@ import type { OracleStatus } from "./sender.ts";
 export interface GatewayFigures {
   readonly counts: Readonly<ReceiverCounts>;
   readonly unknownHostCount: number;
+  readonly withoutUpCount: number;
   readonly readingCount: number;
   readonly journal: HostStatus;
   readonly rejectedCount: number;
@@ -31,6 +32,7 @@ export function startGatewayMetrics(measure: () => Promise<GatewayFigures>): () 
 
   const samples = counter("samples_total", "samples received, by what became of them", "result");
   const unknownHosts = gauge("unknown_hosts", "hosts in samples that are not in the settings file");
+  const withoutUp = gauge("hosts_without_up", "hosts whose pods do not count, because their `up` is not written");
   const requests = counter("requests_total", "messages received");
   const refused = counter("refused_requests_total", "messages of which nothing was accepted");
   const partial = counter("partial_writes_total", "messages that were accepted in part");
@@ -58,6 +60,7 @@ export function startGatewayMetrics(measure: () => Promise<GatewayFigures>): () 
     samples.reset();
     for (const [result, name] of RESULTS) samples.inc({ result }, counts[name]);
     unknownHosts.set(figures.unknownHostCount);
+    withoutUp.set(figures.withoutUpCount);
     journalBytes.set(figures.journal.byteCount);
     rejected.set(figures.rejectedCount);
     for (const { oracle, unsentCount, isUp } of figures.oracles) {

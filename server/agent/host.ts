@@ -1,10 +1,10 @@
 import { join } from "node:path";
 
 import type { Hex } from "../protocol/bytes.ts";
-import { lineOf, parseExposition, readExposition } from "../protocol/telemetry/exposition.ts";
+import { lineOf, parseExposition } from "../protocol/telemetry/exposition.ts";
 import { sentJson, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
-import { isCounted, scrapeOf } from "../protocol/telemetry/scrape.ts";
+import { readUsedSeries, scrapeOf } from "../protocol/telemetry/scrape.ts";
 import { MILLI, epochEndAt, epochStartAt, u64 } from "../protocol/units.ts";
 import { openQueue } from "../base/queue.ts";
 import { hourWarnings, type DoubtedHour } from "./hourWarnings.ts";
@@ -206,7 +206,7 @@ export function startAgentHost(options: AgentHostOptions): AgentHost {
       if (!hosted.has(hostname)) throw new Refusal("Agent_UnknownHost", { hostname: hostname.slice(0, 80) });
       demand(atMilliSec > 0n && atMilliSec <= MAX_MILLI_SEC, "Agent_BadTime", { atMilliSec });
       if (wallEnergyMJ !== undefined) u64(wallEnergyMJ, "wallEnergyMJ");
-      const lines = [...new Set(readExposition(text, isCounted).map(lineOf))];
+      const lines = [...new Set(readUsedSeries(text).map(lineOf))];
       if (lines.length === 0 && wallEnergyMJ === undefined) return;
       await journal.append({ hostname, atMilliSec, wallEnergyMJ, text: lines.join("\n") });
     },

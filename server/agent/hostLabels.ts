@@ -38,7 +38,7 @@ export function openHostNames() {
   return {
     see: (metric: Labels) => void seen.add(textOf(metric, others)),
     find(metric: Labels): string {
-      if ((metric["exported_pod"] ?? metric["pod"]) === undefined) return hostOf(metric);
+      if ((metric["exported_pod"] ?? metric["pod"] ?? metric["pod_name"]) === undefined) return hostOf(metric);
       const own = subsets.map((labels) => textOf(metric, labels)).find((text) => text !== "{}" && seen.has(text));
       return hostOf(own === undefined ? metric : (JSON.parse(own) as Labels));
     },

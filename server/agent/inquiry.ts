@@ -30,7 +30,10 @@ export interface Inquiry {
   readonly showsGpus: (job: string | undefined, atMs: number) => boolean;
 }
 
-const DCGM = ["GPU_TEMP", "MEMORY_TEMP", "SM_CLOCK", "MEM_CLOCK", "GPU_UTIL"].map((name) => `DCGM_FI_DEV_${name}`);
+const DCGM = [
+  ...["GPU_TEMP", "MEMORY_TEMP", "SM_CLOCK", "MEM_CLOCK", "GPU_UTIL"],
+  ...["GPU_TEMP_CELSIUS", "MEMORY_TEMP_CELSIUS", "SM_CLOCK_HERTZ", "MEMORY_CLOCK_HERTZ", "GPU_UTIL_RATIO"],
+].map((name) => `DCGM_FI_DEV_${name}`);
 const AMD = ["edge_temperature", "junction_temperature", "memory_temperature", "clock"].map((name) => `gpu_${name}`);
 const NVIDIA_SMI = ["power_draw_watts", "temperature_gpu", "clocks_current_sm_clock_hz", "utilization_gpu_ratio"].map(
   (name) => `nvidia_smi_${name}`,

@@ -6,7 +6,7 @@ export interface OpenHoursOptions {
   /** The hours of each host that have samples from before the start. */
   readonly before: ReadonlyMap<string, ReadonlySet<bigint>>;
   readonly startMs: number;
-  /** A host's hour is closed at the latest this long after its end, so that it is part of the oracles' report. */
+  /** So long after an hour's end, the hosts that are complete no longer wait for the others. */
   readonly closeDelaySec: number;
   /** How long after the end of an hour the oracles accept its readings. */
   readonly maxDelaySec: number;
@@ -26,6 +26,11 @@ export interface OpenHours {
   closed(epochs: ReadonlyMap<string, bigint>, nowMs: number): void;
 }
 
+/**
+ * A late host is signed with what has arrived so long after the hour. The oracles report a minute later, and would count
+ * its whole hour as downtime.
+ */
+export const LATE_WAIT_SEC = 540;
 /** An hour is complete if nothing came for it for this long, although newer samples came. */
 const SETTLE_MS = 25_000;
 /**
@@ -53,11 +58,12 @@ interface Host {
 export function openHours({ hostnames, before, startMs, closeDelaySec, maxDelaySec }: OpenHoursOptions): OpenHours {
   const endMs = (epoch: bigint) => Number(epochEndAt(epoch) * MILLI);
   const dueMs = (epoch: bigint) => endMs(epoch) + closeDelaySec * 1000;
+  const lastMs = (epoch: bigint) => endMs(epoch) + Math.max(closeDelaySec, LATE_WAIT_SEC) * 1000;
   const overAt = (nowMs: number) => epochUntil(BigInt(Math.floor(nowMs))) - 1n;
   const hosts = new Map<string, Host>(
     hostnames.map((hostname) => {
       const epochs = [...(before.get(hostname) ?? [])];
-      const hours = epochs.map((epoch) => [epoch, { changedMs: startMs, isMissed: dueMs(epoch) < startMs }] as const);
+      const hours = epochs.map((epoch) => [epoch, { changedMs: startMs, isMissed: lastMs(epoch) < startMs }] as const);
       return [hostname, { newestMilliSec: 0n, hours: new Map(hours) }];
     }),
   );
@@ -75,7 +81,7 @@ export function openHours({ hostnames, before, startMs, closeDelaySec, maxDelayS
     const isHeard = nowMs < heardMs + SILENCE_MS;
     const isOff = isHeard && nowMs >= Math.max(changedMs, backMs) + AWAY_MS;
     // After a start, hosts get a moment to send what is missing.
-    const isUp = nowMs >= Math.max(dueMs(over), startMs + SETTLE_MS);
+    const isUp = nowMs >= Math.max(lastMs(over), startMs + SETTLE_MS);
     const isOnTime = past.every(([, { isMissed }]) => !isMissed);
     if (isEnding || isOff || (isOnTime && isUp)) return past.at(-1)?.[0];
     const open = past.findIndex(
@@ -94,7 +100,7 @@ export function openHours({ hostnames, before, startMs, closeDelaySec, maxDelayS
       const host = hosts.get(hostname);
       if (host === undefined) return;
       const epoch = epochUntil(atMilliSec);
-      const isMissed = nowMs > dueMs(epoch) || host.hours.get(epoch)?.isMissed === true;
+      const isMissed = nowMs > lastMs(epoch) || host.hours.get(epoch)?.isMissed === true;
       host.hours.set(epoch, { changedMs: nowMs, isMissed });
       if (atMilliSec <= host.newestMilliSec) return;
       if (epoch > epochUntil(host.newestMilliSec)) {

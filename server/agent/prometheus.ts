@@ -3,7 +3,8 @@ import { utcText } from "../protocol/calendar.ts";
 import { someOf } from "../protocol/files/records.ts";
 import { notWholeGpu } from "../protocol/hardware/modelNames.ts";
 import { DAY_SEC, HOUR_SEC } from "../protocol/seconds.ts";
-import { NAME_LABELS, isCountedLabel, listIdLabels } from "../protocol/telemetry/gpuLabels.ts";
+import { NAME_LABELS, PODS, TARGET, listIdLabels } from "../protocol/telemetry/gpuLabels.ts";
+import { ownPodLabels, podKeysOf } from "../protocol/telemetry/ownPods.ts";
 import {
   COUNTED_METRICS,
   COUNTED_NAMES,
@@ -155,10 +156,9 @@ interface Listed {
   readonly metrics: readonly string[];
 }
 
-export function openPrometheus(access: PrometheusAccess, isPodOfExporter = false): Prometheus {
+export function openPrometheus(access: PrometheusAccess): Prometheus {
   const query = openQuery(access);
   const select = openSelect(query);
-  const isKept = (label: string) => isCountedLabel(label) && !(isPodOfExporter && label === "pod");
 
   const listed = async (time: number, rangeSec = HOUR_SEC, metrics: Metrics = OF_GPUS): Promise<Listed[]> => {
     const queryOf = (gpus: string) => `group by (${NAME_LABELS.join(",")}) (last_over_time(${gpus}[${rangeSec}s]))`;
@@ -264,6 +264,22 @@ export function openPrometheus(access: PrometheusAccess, isPodOfExporter = false
     return all;
   };
 
+  /** Takes the pods of their own scrape targets out of an hour's series. The server is asked when the first pod shows. */
+  const ownPodsIn = (range: string, when: QueryTime) => {
+    let upKeys: Set<string> | undefined;
+    const podsOf = ({ metric }: Row) => podKeysOf((label) => metric[label]).map(({ key }) => key);
+    return async (rows: readonly Row[]): Promise<readonly Row[]> => {
+      if (rows.every((row) => podsOf(row).length === 0)) return rows;
+      const labels = [...TARGET, ...PODS.flat()].join();
+      upKeys ??= new Set((await query(`group by (${labels}) (last_over_time(up${range}))`, when)).flatMap(podsOf));
+      return rows.map((row) => {
+        const own = ownPodLabels((label) => row.metric[label], upKeys!);
+        const kept = Object.entries(row.metric).filter(([label]) => !own.includes(label));
+        return { ...row, metric: Object.fromEntries(kept) };
+      });
+    };
+  };
+
   /** Passes on each host's scrapes, and its GPUs' series by their names. These include the metrics in `more`. */
   const pullHosts = async (
     epoch: bigint,
@@ -275,18 +291,19 @@ export function openPrometheus(access: PrometheusAccess, isPodOfExporter = false
     const gpus = inHosts(await listedIn(epoch, hosts, options), hosts);
     const awaited = Map.groupBy(gpus, (gpu) => gpu.hostname);
     const begun = new Map<string, Map<string, Row[]>>(); // a host's GPUs can be in several batches
+    const withoutOwnPods = ownPodsIn(...aroundHour(epoch, options));
     let scrapeCount = 0;
     for await (const batch of batchesOf(gpus, metricsOf(gpus, options.more), ...aroundHour(epoch, options))) {
       for (const { gpu, rows } of batch) {
         const { hostname, name } = gpu;
         const own = begun.get(hostname) ?? new Map<string, Row[]>();
-        begun.set(hostname, own.set(name, [...(own.get(name) ?? []), ...rows]));
+        begun.set(hostname, own.set(name, [...(own.get(name) ?? []), ...(await withoutOwnPods(rows))]));
         awaited.get(hostname)!.pop();
         if (awaited.get(hostname)!.length > 0) continue;
         begun.delete(hostname);
         const scrapes = new Map<number, Moment[1]>();
         for (const series of own.values()) {
-          for (const [atMs, rows] of thinned(mergedMoments(series, isKept), endSec * 1000))
+          for (const [atMs, rows] of thinned(mergedMoments(series), endSec * 1000))
             scrapes.set(atMs, scrapes.get(atMs)?.concat(rows) ?? rows);
         }
         const inOrder = [...scrapes].sort(([a], [b]) => a - b);
@@ -355,7 +372,7 @@ export function openPrometheus(access: PrometheusAccess, isPodOfExporter = false
           const placeOf = ({ metric }: Row) => (isValid ? "" : `${gpu.value} ${hostOf(metric)} ${slotOf(metric)}`);
           const whole = rows.filter(({ metric }) => !isLaterPartition(metric["gpu_partition_id"]));
           for (const [place, own] of Map.groupBy(whole, placeOf)) {
-            const moments = momentsOf(own, isCountedLabel);
+            const moments = momentsOf(own);
             if (moments.length === 0) continue;
             const [toMs, newest] = moments.at(-1)!;
             const stepSec = (toMs - (moments.at(-2)?.[0] ?? toMs)) / 1000;
@@ -413,7 +430,7 @@ export function openPrometheus(access: PrometheusAccess, isPodOfExporter = false
       const start = fromSec + ((end - fromSec) % USE_STEP_SEC);
       const gpus = await listed(end);
       for await (const batch of batchesOf(gpus, metricsOf(gpus), "", { start, end, step: USE_STEP_SEC })) {
-        const samples = batch.flatMap(({ rows }) => momentsOf(rows, isKept).flatMap(samplesOf));
+        const samples = batch.flatMap(({ rows }) => momentsOf(rows).flatMap(samplesOf));
         for (const [uuid, own] of Map.groupBy(samples, (sample) => sample.uuid)) {
           const powers = own.flatMap(({ powerMilliW }) => powerMilliW ?? []);
           const activities = own.flatMap(({ smActivePpm }) => smActivePpm ?? []);

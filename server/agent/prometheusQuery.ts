@@ -53,7 +53,9 @@ const WHOLE = { partial_response: "false", deny_partial_response: "1", nocache: 
 /** How the managed services of Google and Azure refuse a pattern for a metric's name. */
 const NO_PATTERNS = /unsupported matchtype|only supports? equality|with status 501/i;
 /** Azure answers in lower case. These labels are read in one spelling only. */
-const SPELLINGS = new Map(["modelName", "GPU_I_ID", "GPU_I_PROFILE"].map((label) => [label.toLowerCase(), label]));
+const SPELLINGS = new Map(
+  ["modelName", "GPU_I_ID", "GPU_CI_ID", "GPU_I_PROFILE"].map((label) => [label.toLowerCase(), label]),
+);
 
 /** Runs a query about several metrics: at once, or for each name in turn after the server has refused a pattern. */
 export function openSelect(query: Query) {

@@ -3,6 +3,7 @@ import { utcText } from "../protocol/calendar.ts";
 import { someOf } from "../protocol/files/records.ts";
 import { HOUR_SEC } from "../protocol/seconds.ts";
 import type { AgentHost, HostedNode } from "./host.ts";
+import { LATE_WAIT_SEC } from "./openHours.ts";
 import type { Prometheus } from "./prometheus.ts";
 
 export interface PulledHoursOptions {
@@ -15,10 +16,8 @@ export interface PulledHoursOptions {
   readonly log: (line: string) => void;
 }
 
-/** Oracles wait only two minutes for a reading, so a failed query is soon repeated. */
+/** Oracles wait only minutes for a reading, so a failed query is soon repeated. */
 const RETRY_MS = 10_000;
-/** A late host is then signed with what has arrived, since the oracles would count its whole hour as downtime. */
-const LATE_WAIT_SEC = 90;
 
 /**
  * Returns the function that pulls and signs a gateway's oldest open hour, if one is due, and gives the number of its

@@ -23,7 +23,7 @@ export interface ReceiverOptions {
   readonly labels: WriteLabels;
   /** The token that senders must show, and whoever asks for the metrics through a proxy. */
   readonly token: string;
-  /** Whether only GET /metrics is served, because the samples come another way. */
+  /** Whether only GET requests are served, because the samples come another way. */
   readonly isReadOnly?: boolean;
   readonly nowMs: () => number;
   /** Called for each message that shows the token, before it is read. */
@@ -32,6 +32,8 @@ export interface ReceiverOptions {
   readonly isOpen?: IsOpen;
   /** The program's own metrics in the Prometheus text format, for GET /metrics. */
   readonly metrics?: () => Promise<string>;
+  /** Why the program is unwell, for GET /healthz. Undefined if it is well. */
+  readonly fault?: () => string | undefined;
   readonly log: (line: string) => void;
 }
 
@@ -227,6 +229,13 @@ export async function startReceiver(options: ReceiverOptions): Promise<Receiver>
     const text = options.metrics;
     app.get("/metrics", async (_request, reply) => reply.type(Registry.PROMETHEUS_CONTENT_TYPE).send(await text()));
   }
+
+  app.get("/healthz", (_request, reply) => {
+    const why = options.fault?.();
+    return reply
+      .code(why === undefined ? 200 : 503)
+      .send({ status: why === undefined ? "ok" : "unwell", why: why ?? "" });
+  });
 
   function answerError(error: unknown, reply: FastifyReply): void {
     const status = (error as { statusCode?: number }).statusCode;

@@ -2,8 +2,10 @@ import protobuf from "protobufjs";
 
 import { lineOf } from "../protocol/telemetry/exposition.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
-import { isCountedLabel, listIdLabels } from "../protocol/telemetry/gpuLabels.ts";
+import { TARGET, isCountedLabel, listIdLabels } from "../protocol/telemetry/gpuLabels.ts";
+import { UP } from "../protocol/telemetry/ownPods.ts";
 import { isCounted } from "../protocol/telemetry/scrape.ts";
+import { openTargets, type Targets } from "./targets.ts";
 
 // Reads the two messages of Prometheus remote write. These fields are used:
 //   1.0: prometheus.WriteRequest { repeated TimeSeries timeseries = 1; }
@@ -58,11 +60,8 @@ export interface Written {
 export interface WriteLabels {
   /** Labels that may name the host, in the order of preference. */
   readonly host: readonly string[];
-  /**
-   * Whether `pod` is the exporter's own pod, a label that Prometheus adds in Kubernetes. The workload's pod is in
-   * `exported_pod` then.
-   */
-  readonly isPodOfExporter: boolean;
+  /** What earlier messages have said of the scrape targets. Without it, only this message's `up` series count. */
+  readonly targets?: Targets;
   /** The host in which a GPU is registered. It decides if labels name several hosts, as a pod's own label can. */
   readonly findHost?: (gpuId: string) => string | undefined;
 }
@@ -98,35 +97,42 @@ export function readWrite(
   const lines = new Map<string, Map<bigint, string[]>>();
   let charCount = 0;
   let [histogramCount, exemplarCount] = [0, 0];
-  const isWanted = (name: string) => name === "__name__" || names.host.includes(name) || isCountedLabel(name);
+  const isWanted = (name: string) =>
+    name === "__name__" || names.host.includes(name) || TARGET.includes(name) || isCountedLabel(name);
+  const { targets = openTargets() } = names;
+  const ofHosts: (SeriesRead & { readonly hostname: string; readonly metric: string })[] = [];
 
-  const take = (series: SeriesRead) => {
+  const sort = (series: SeriesRead) => {
     const named = names.host.flatMap((name) => series.labels.get(name) ?? []);
     const known = named.filter((one) => hosts.has(one));
     const ids = known.length > 1 ? listIdLabels((label) => series.labels.get(label)) : [];
     const owners = ids.map((label) => names.findHost?.(series.labels.get(label)!));
     const hostname = known.find((one) => owners.includes(one)) ?? known[0];
     const metric = series.labels.get("__name__") ?? "";
+    if (metric === UP) targets.sawUp(series.labels);
     if (!isCounted(metric, series.labels)) counts.unknownMetric += series.samples.length;
     else if (hostname === undefined) {
       counts.unknownHost += series.samples.length;
       unknownHosts.add(named[0] ?? "");
-    } else {
-      const labels = ownLabels(series.labels, names);
-      for (const { bits, value, atMilliSec } of series.samples) {
-        if (bits === STALE_BITS) counts.stale++;
-        else if (atMilliSec <= 0n) counts.badTime++;
-        else if (!isOpen(hostname, atMilliSec)) counts.late++;
-        else {
-          const text = lineOf({ name: metric, labels, value: sampleValueText(value), line: 0 });
-          if (text.length > MAX_LINE_CHARS || charCount + text.length > MAX_TEXT_CHARS) {
-            counts.invalid++;
-            continue;
-          }
-          charCount += text.length;
-          counts.taken++;
-          lineListOf(lines, hostname, atMilliSec).push(text);
+    } else if (series.samples.length > 0) ofHosts.push({ ...series, hostname, metric });
+  };
+
+  const take = ({ hostname, metric, samples, labels: all }: (typeof ofHosts)[number]) => {
+    const noWorkloads = targets.sawRow(hostname, all);
+    const labels = new Map([...all].filter(([name]) => isCountedLabel(name) && !noWorkloads.includes(name)));
+    for (const { bits, value, atMilliSec } of samples) {
+      if (bits === STALE_BITS) counts.stale++;
+      else if (atMilliSec <= 0n) counts.badTime++;
+      else if (!isOpen(hostname, atMilliSec)) counts.late++;
+      else {
+        const text = lineOf({ name: metric, labels, value: sampleValueText(value), line: 0 });
+        if (text.length > MAX_LINE_CHARS || charCount + text.length > MAX_TEXT_CHARS) {
+          counts.invalid++;
+          continue;
         }
+        charCount += text.length;
+        counts.taken++;
+        lineListOf(lines, hostname, atMilliSec).push(text);
       }
     }
   };
@@ -148,12 +154,14 @@ export function readWrite(
       const series = readSeries(reader, end, isWanted, symbols);
       histogramCount += series.histogramCount;
       exemplarCount += series.exemplarCount;
-      take(series);
+      sort(series);
     } catch {
       counts.invalid++; // its length is known, so the next series can be read
     }
     reader.pos = end;
   });
+  // Prometheus writes a scrape's `up` after its other series.
+  for (const series of ofHosts) take(series);
   const scrapes = [...lines].flatMap(([hostname, times]) =>
     [...times].map(([atMilliSec, list]) => ({
       hostname,
@@ -304,12 +312,6 @@ function readSample(reader: Reader, limit: number): SeriesRead["samples"][number
 function bigOf(value: number | { readonly high: number; readonly low: number }): bigint {
   if (typeof value === "number") return BigInt(value);
   return (BigInt(value.high) << 32n) | BigInt(value.low >>> 0);
-}
-
-function ownLabels(labels: ReadonlyMap<string, string>, { isPodOfExporter }: WriteLabels): Map<string, string> {
-  const own = new Map([...labels].filter(([name]) => isCountedLabel(name)));
-  if (isPodOfExporter) own.delete("pod");
-  return own;
 }
 
 function lineListOf(lines: Map<string, Map<bigint, string[]>>, hostname: string, atMilliSec: bigint): string[] {

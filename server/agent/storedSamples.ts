@@ -18,15 +18,16 @@ export type Moment = readonly [atMs: number, rows: Stored[]];
 export const LOOKBACK_SEC = 300;
 /** The older and the newer name. AMD's `gpu_health` is no equivalent: by default, one memory error sets it. */
 export const REMAP_METRICS = ["DCGM_FI_DEV_ROW_REMAP_FAILURE", "DCGM_FI_DEV_ROW_REMAP_FAILED"];
-export const WORKLOAD_LABEL = /^(?:exported_)?(?:pod|namespace|container|hpc_job|job_id)$/;
+export const WORKLOAD_LABEL =
+  /^(?:exported_)?(?:pod|namespace|container|pod_name|pod_namespace|container_name|hpc_job|job_id)$/;
 /** dcgm-exporter measures every 30 seconds by default, and the clocks of two replicas differ by much less. */
 const MIN_STEP_MS = 25_000;
 
 /** The samples by their time, in order. */
-export function momentsOf(rows: readonly Row[], isKept: (label: string) => boolean): Moment[] {
+export function momentsOf(rows: readonly Row[]): Moment[] {
   const moments = new Map<number, Stored[]>();
   for (const { metric, values = [] } of rows) {
-    const labels = new Map(Object.entries(metric).filter(([label]) => isKept(label)));
+    const labels = new Map(Object.entries(metric).filter(([label]) => isCountedLabel(label)));
     const name = metric["__name__"] ?? "";
     if (!isCounted(name, labels)) continue;
     const start = lineOf({ name, labels, value: "", line: 0 });
@@ -42,8 +43,8 @@ export function momentsOf(rows: readonly Row[], isKept: (label: string) => boole
 }
 
 /** Like `momentsOf`. Of several sources, any may name the workload, and values that lag behind are left out. */
-export function mergedMoments(rows: readonly Row[], isKept: (label: string) => boolean): Moment[] {
-  const moments = momentsOf(rows, isKept);
+export function mergedMoments(rows: readonly Row[]): Moment[] {
+  const moments = momentsOf(rows);
   const isOfSource = (label: string) => label !== "__name__" && !isCountedLabel(label) && !WORKLOAD_LABEL.test(label);
   const sources = new Set(rows.map(({ metric }) => JSON.stringify(metric, Object.keys(metric).filter(isOfSource))));
   if (sources.size < 2) return moments;

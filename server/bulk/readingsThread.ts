@@ -4,9 +4,9 @@ import { startNode, type NodeSettings, type NodeState } from "../agent/node.ts";
 import { signReading } from "../attestation/nodekey.ts";
 import { serveApart } from "../base/apart.ts";
 import type { Hex } from "../protocol/bytes.ts";
-import { lineOf, readExposition } from "../protocol/telemetry/exposition.ts";
+import { lineOf } from "../protocol/telemetry/exposition.ts";
 import { sentJson, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
-import { isCounted, scrapeOf, type Scrape } from "../protocol/telemetry/scrape.ts";
+import { readUsedSeries, scrapeOf, type Scrape } from "../protocol/telemetry/scrape.ts";
 import { MILLI } from "../protocol/units.ts";
 
 // The thread that makes and signs the readings of many hours. It does what an agent does, without a journal.
@@ -51,7 +51,7 @@ function signHours({ settings, domain, key, state: before, hours }: NodeHours): 
 
 /** The scrape that an agent makes of a text: each row once, in the order of its journal. */
 function collated(text: string): Scrape {
-  const rows = new Map(readExposition(text, isCounted).map((series) => [lineOf(series), series]));
+  const rows = new Map(readUsedSeries(text).map((series) => [lineOf(series), series]));
   return scrapeOf([...rows].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, series]) => series));
 }
 

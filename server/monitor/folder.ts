@@ -50,6 +50,7 @@ const Settings = Type.Object(
     caFile: Text,
     tenant: Text,
     country: Type.String({ pattern: "^[A-Z]{2}$" }),
+    /** Monitors up to 0.10.0 could store `exported_pod`, which reads as `pod`. */
     allocation: Type.Enum(["pod", "exported_pod", "dedicated"]),
     maxGapSec: Type.Integer({ minimum: 60, maximum: 600 }),
     importDays: Type.Optional(Type.Integer({ minimum: 0, maximum: 365 })),
@@ -135,7 +136,7 @@ export function prometheusOf(folder: string, settings: Settings): Prometheus {
   );
   const login = authorizationOf({ tokenFile, user, passwordFile }, "Prometheus'");
   const authorities = caFile === undefined ? {} : { authorities: () => readAtMost(caFile, MAX_CERTIFICATES_BYTES) };
-  return openPrometheus({ url, tenant, ...login, ...authorities }, settings.allocation === "exported_pod");
+  return openPrometheus({ url, tenant, ...login, ...authorities });
 }
 
 /** The monitor that runs in the folder itself, and not in one that it was copied from. */

@@ -139,7 +139,7 @@ export const AGENT_SETTINGS = {
     flag: "--max-gap-sec <n>",
     what: "a gap between two scrapes of more than this many seconds counts as not available",
     env: "RACKBOND_AGENT_MAX_GAP_SEC",
-    default: "120",
+    default: "150",
   },
   closeDelaySec: {
     flag: "--close-delay-sec <n>",
@@ -161,7 +161,7 @@ export const AGENT_SETTINGS = {
   },
   wallUnit: {
     flag: "--wall-unit <unit>",
-    what: "W, kW or mW; J, kJ, Wh or kWh for a counter. By default the metric's name or the program decides",
+    what: "W, kW or mW; J, kJ, Wh or kWh for a counter. Needed unless the metric's name or the program's output has one",
     env: "RACKBOND_AGENT_WALL_UNIT",
     default: "",
   },

@@ -23,6 +23,7 @@ import { DESCRIPTIONS } from "../descriptions.ts";
 
 const strict = { additionalProperties: false };
 const Id = Type.Integer({ minimum: 0 });
+const MAX_GAP_SEC = Number(AGENT_SETTINGS.maxGapSec.default);
 const WHOLE = /^[1-9][0-9]{0,14}$/;
 const Text = Type.Optional(Type.String({ minLength: 1 }));
 
@@ -41,7 +42,6 @@ const GatewayFile = Type.Object(
     windowsFile: Type.Optional(Type.String()),
     sealFile: Type.Optional(Type.String()),
     hostLabels: Type.Optional(Type.Array(Type.String(), { minItems: 1 })),
-    podIsExporters: Type.Optional(Type.Boolean()),
     closeDelaySec: Type.Optional(Type.Integer({ minimum: 1, maximum: 1800 })),
     maxDelaySec: Type.Optional(Type.Integer({ minimum: 3600, maximum: 31_536_000 })),
     journalMiB: Type.Optional(Type.Integer({ minimum: 1, maximum: 1_048_576 })),
@@ -154,7 +154,7 @@ async function settingsOf(
   const signers: NodeSigner[] = [];
   const nodes: HostedNode[] = [];
   for (const host of given.hosts) {
-    const { hostname, nodeId, lotId, key, keyPasswordFile, devices, allocation, maxGapSec = 120 } = host;
+    const { hostname, nodeId, lotId, key, keyPasswordFile, devices, allocation, maxGapSec = MAX_GAP_SEC } = host;
     const password = keyPasswordFile === undefined ? {} : { passwordFile: at(keyPasswordFile) };
     const signer = await openNodeSigner(key, { isProduction: true, ...password }, `the key of ${hostname}`);
     signers.push(signer);
@@ -172,7 +172,7 @@ async function settingsOf(
   }
   const prometheusOf = ({ url, tenant, user, tokenFile, passwordFile }: NonNullable<typeof given.prometheus>) => {
     const login = { user, tokenFile: tokenFile && at(tokenFile), passwordFile: passwordFile && at(passwordFile) };
-    return openPrometheus({ url, tenant, ...authorizationOf(login, "the Prometheus") }, given.podIsExporters);
+    return openPrometheus({ url, tenant, ...authorizationOf(login, "the Prometheus") });
   };
   const settings: GatewaySettings = {
     nodes,
@@ -183,10 +183,7 @@ async function settingsOf(
     oracles: given.oracles,
     domain: readingDomain(BigInt(given.chainId), given.telemetry),
     token: given.tokenFile === undefined ? undefined : readSecret(at(given.tokenFile), "the token file"),
-    labels: {
-      host: given.hostLabels ?? ["Hostname", "hostname", "instance"],
-      isPodOfExporter: given.podIsExporters ?? false,
-    },
+    labels: { host: given.hostLabels ?? ["Hostname", "hostname", "instance"] },
     isPrivateAllowed: given.allowPrivate,
     maxJournalBytes: (given.journalMiB ?? 2048) * 1024 * 1024,
     closeDelaySec: given.closeDelaySec ?? 60,

@@ -73,8 +73,8 @@ export function monitorCommand(): Command {
     .addOption(
       new Option(
         "--allocation <mode>",
-        "a GPU is allocated if this label names a workload, or always; pod at first",
-      ).choices(["pod", "exported_pod", "dedicated"]),
+        "a GPU is allocated while its labels name a pod or a job, or always; pod at first",
+      ).choices(["pod", "dedicated"]),
     )
     .option("--max-gap-sec <n>", "a longer gap between two scrapes is downtime; 150 at first", countFrom(60, 600))
     .addOption(

@@ -1,5 +1,5 @@
 import { Refusal, demand } from "../refusal.ts";
-import { dropPodLabels, isCountedLabel, type LabelPair } from "./gpuLabels.ts";
+import { TARGET, dropPodLabels, isCountedLabel, type LabelPair } from "./gpuLabels.ts";
 
 // Parses the Prometheus text format that the exporters of GPU metrics write. We have our own parser because
 // parse-prometheus-text-format silently accepts errors: it reads "1x" as a value, joins "1 2 3" to timestamp 23,
@@ -132,7 +132,7 @@ const takeExporters: TakeLabels = (pairs) => dropPodLabels(pairs.filter(([label]
 function readRow(content: string, line: number): Series {
   const series = parseSeries(content, line, takeExporters);
   if (series.labels.size <= MAX_LABELS && content.length + "{}".length < MAX_LINE_CHARS) return series;
-  const labels = new Map([...series.labels].filter(([label]) => isCountedLabel(label)));
+  const labels = new Map([...series.labels].filter(([label]) => isCountedLabel(label) || TARGET.includes(label)));
   let roomCount = MAX_LINE_CHARS - lineOf({ ...series, labels }).length;
   if (roomCount < 0) throw malformed(line, "the line is too long");
   for (const [label, value] of series.labels) {

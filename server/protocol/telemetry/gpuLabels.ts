@@ -11,18 +11,27 @@ export const AMD_NAMES = ["serial_number", AMD_UUID] as const;
 export const NAME_LABELS = [...NVIDIA_NAMES, ...AMD_NAMES].flatMap((name) => [`exported_${name}`, name]);
 export const AMD_DIE = "gpu_id";
 export const NVIDIA_SLICE = "GPU_I_ID";
+export const NVIDIA_COMPUTE_INSTANCE = "GPU_CI_ID";
 export const NVIDIA_PROFILE = "GPU_I_PROFILE";
 export const AMD_SLICE = "gpu_partition_id";
 export const MODELS = ["modelName", "card_model"] as const;
 export const POD = "pod";
 export const NAMESPACE = "namespace";
+/** With `--use-old-namespace`, NVIDIA's exporter writes this for the pod, and `uuid` for the GPU. */
+export const OLD_POD = "pod_name";
+/** The labels for a pod and for its namespace. */
+export const PODS = [
+  [POD, NAMESPACE],
+  [OLD_POD, "pod_namespace"],
+] as const;
 export const JOBS = ["hpc_job", "job_id"] as const;
-const WORKLOADS: readonly string[] = [POD, NAMESPACE, ...JOBS];
+const WORKLOADS: readonly string[] = [...PODS.flat(), ...JOBS];
+const SLICES = [NVIDIA_SLICE, NVIDIA_COMPUTE_INSTANCE, NVIDIA_PROFILE, AMD_SLICE, AMD_DIE];
+/** The labels by which Prometheus names a scrape target. */
+export const TARGET: readonly string[] = ["job", "instance"];
 /** Each label that is used, with the name that Prometheus gives it if the scrape target has the same label. */
 export const EXPORTED: ReadonlyMap<string, string> = new Map(
-  [...NVIDIA_NAMES, ...AMD_NAMES, NVIDIA_SLICE, NVIDIA_PROFILE, AMD_SLICE, AMD_DIE, ...MODELS, ...WORKLOADS].map(
-    (name) => [name, `exported_${name}`],
-  ),
+  [...NVIDIA_NAMES, ...AMD_NAMES, ...SLICES, ...MODELS, ...WORKLOADS].map((name) => [name, `exported_${name}`]),
 );
 const LABELS: ReadonlySet<string> = new Set([...EXPORTED].flat());
 
@@ -55,19 +64,20 @@ export type LabelPair = readonly [label: string, value: string];
 
 /** The labels with which NVIDIA's exporter begins a row, in its order. Some of them can be absent. */
 const NVIDIA_HEAD =
-  /^gpu,(?:UUID|uuid),(?:pci_bus_id,)?(?:device,)?(?:modelName,)?(?:GPU_I_PROFILE,GPU_I_ID,)?([Hh]ostname,)?/;
-const MAX_HEAD_COUNT = 8;
+  /^gpu,(?:UUID|uuid),(?:pci_bus_id,)?(?:device,)?(?:modelName,)?(?:GPU_I_PROFILE,GPU_I_ID,(?:GPU_CI_ID,)?)?([Hh]ostname,)?/;
+const MAX_HEAD_COUNT = 9;
 
 /**
  * The labels of a row without those by which a pod could pass for the exporter. The exporter writes the GPU's labels
  * first, then the pod's own, and the names of the workload last. So of a repeated label the first counts, or the last if
- * it names the workload. In a row that comes straight from NVIDIA's exporter, nothing after the host's name describes the
- * GPU, and no Prometheus has renamed a label.
+ * it names the workload. In a pod's row that comes straight from NVIDIA's exporter, nothing after the host's name describes
+ * the GPU, and no Prometheus has renamed a label. Other rows have no pod's labels, so what a relay appends to them counts.
  */
 export function dropPodLabels(pairs: readonly LabelPair[]): Map<string, string> {
   const start = pairs.slice(0, MAX_HEAD_COUNT).map(([label]) => `${label},`);
   const [head, host] = pairs[0]?.[0] === "gpu" ? (NVIDIA_HEAD.exec(start.join("")) ?? []) : [];
-  const ownCount = host === undefined ? pairs.length : head!.split(",").length - 1;
+  const isOfPod = pairs.some(([label, value]) => (label === POD || label === OLD_POD) && value !== "");
+  const ownCount = host === undefined || !isOfPod ? pairs.length : head!.split(",").length - 1;
   const labels = new Map<string, string>();
   for (const [place, [label, value]] of pairs.entries()) {
     const isPods = labels.has(label) || (place >= ownCount && LABELS.has(label));

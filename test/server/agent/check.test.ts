@@ -3,6 +3,7 @@ import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 
 import { expect } from "chai";
 import { Wallet, id } from "ethers";
@@ -173,7 +174,16 @@ describe("rackbond agent check", () => {
       );
     expect(await check("train", 4)).to.contain("0 with a workload, and 2 with one only in series that are ignored");
     expect(await check("train", 6)).to.match(/2 with a workload$/);
-    expect(await check("dcgm-exporter-x", 4)).to.match(/0 with a workload$/);
+  });
+
+  it("fails for a collector that names pods without `up`", async () => {
+    const target = 'job="gpus",instance="a:9400",pod="dcgm-exporter-x"';
+    const rows = UUIDS.map((uuid) => `DCGM_FI_DEV_POWER_USAGE{UUID="${uuid}",${target}} 90\n`).join("");
+    const check = (text: string, node = NODE) =>
+      faultOf(checkSources([{ name: "a", read: () => Promise.resolve(text) }], node));
+    expect(await check(rows)).to.contain("Let the collector pass on `up`");
+    expect(await check(`${rows}up{${target}} 1`)).to.match(/^none.*0 with a workload$/);
+    expect(await check(rows, { ...NODE, allocation: "dedicated" })).to.match(/^none/);
   });
 
   it("runs all checks even if one fails", async () => {
@@ -227,7 +237,7 @@ describe("rackbond agent check", () => {
       RACKBOND_AGENT_DEVICES: join(folder, "identities.ndjson"),
     };
     const run = async (...args: string[]) => {
-      const command = new URL("../../../server/cli/rackbond.ts", import.meta.url).pathname;
+      const command = fileURLToPath(new URL("../../../server/cli/rackbond.ts", import.meta.url));
       const child = spawn(process.execPath, [command, "agent", "check", ...args], {
         env,
         stdio: ["ignore", "pipe", "pipe"],

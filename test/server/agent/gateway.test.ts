@@ -44,7 +44,7 @@ describe("gateway", () => {
         folder,
         oracles: [],
         isPrivateAllowed: true,
-        labels: { host: ["instance"], isPodOfExporter: false },
+        labels: { host: ["instance"] },
         maxJournalBytes: 1e8,
         closeDelaySec: 60,
         timeoutMs: 1000,

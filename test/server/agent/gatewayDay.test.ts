@@ -78,6 +78,7 @@ function seriesOf(host: HostName, samples: readonly Sample[]): WrittenSeries[] {
       return values.length === 0 ? [] : [{ labels, samples: values }];
     });
   return [
+    { labels: { __name__: "up", pod: "dcgm-exporter-x" }, samples: samples.map(({ atMs }) => [1, atMs]) },
     ...row("DCGM_FI_DEV_TOTAL_ENERGY_CONSUMPTION", ({ energyMJ }) => energyMJ),
     ...row("DCGM_FI_DEV_POWER_USAGE", ({ powerW }) => powerW),
     ...row("DCGM_FI_PROF_SM_ACTIVE", ({ active }) => active),

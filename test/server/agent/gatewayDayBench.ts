@@ -65,7 +65,7 @@ export async function playDay(nodes: GatewaySettings["nodes"], servers: readonly
         folder,
         oracles: [oracleUrl],
         isPrivateAllowed: true,
-        labels: { host: ["Hostname"], isPodOfExporter: true },
+        labels: { host: ["Hostname"] },
         maxJournalBytes: 1e9,
         closeDelaySec: 60,
         timeoutMs: scaledMs(10_000),
@@ -126,7 +126,7 @@ export async function playDay(nodes: GatewaySettings["nodes"], servers: readonly
       nowMs = at(hour + 1, 0, 45);
       const isCut = hour >= 9 && hour < 12;
       if (!isCut) await write(gateway);
-      nowMs = at(hour + 1, 1, 10);
+      nowMs = isCut ? at(hour + 1, 9) : at(hour + 1, 1, 10);
       // No samples arrived for the hours in which the servers were cut off.
       if (hour !== 10 && hour !== 11) await delivered(nodes.length * (hour + 1), `hour ${hour}`);
     }

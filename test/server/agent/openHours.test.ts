@@ -37,10 +37,22 @@ describe("open hours of a gateway", () => {
   it("are closed in time for the report, though a host is silent, or Prometheus is", () => {
     const hours = open();
     send(hours, "b", at(20));
-    expect(due(hours, at(60, 59))).to.deep.equal({});
-    expect(due(hours, at(61))).to.deep.equal({ b: 0 });
+    expect(due(hours, at(68, 59))).to.deep.equal({});
+    expect(due(hours, at(69))).to.deep.equal({ b: 0 });
+    hours.closed(hours.due(at(69)), at(69));
+    expect(due(hours, at(130))).to.deep.equal({});
+  });
+
+  it("wait for a host whose samples are minutes late, and the others do not", () => {
+    const hours = open();
+    for (const host of ["a", "b"]) send(hours, host, at(55));
+    send(hours, "a", at(60, 5));
+    expect(due(hours, at(61))).to.deep.equal({ a: 0 });
     hours.closed(hours.due(at(61)), at(61));
-    expect(due(hours, at(125))).to.deep.equal({});
+    send(hours, "b", at(59), at(66));
+    expect(due(hours, at(67))).to.deep.equal({});
+    send(hours, "b", at(60, 5), at(67));
+    expect(due(hours, at(67, 25))).to.deep.equal({ b: 0 });
   });
 
   it("are closed one after the other while Prometheus sends what it has kept, and other hosts do not wait", () => {
@@ -75,9 +87,9 @@ describe("open hours of a gateway", () => {
   });
 
   it("are closed in time after a short stop across their end", () => {
-    const hours = open({ before: new Map([["a", new Set([HOUR])]]), startMs: at(60, 50) });
-    expect(due(hours, at(61, 14))).to.deep.equal({});
-    expect(due(hours, at(61, 15))).to.deep.equal({ a: 0 });
+    const hours = open({ before: new Map([["a", new Set([HOUR])]]), startMs: at(68, 50) });
+    expect(due(hours, at(69, 14))).to.deep.equal({});
+    expect(due(hours, at(69, 15))).to.deep.equal({ a: 0 });
   });
 
   it("are closed before the oracles stop accepting them", () => {

@@ -122,7 +122,7 @@ describe("a stock Prometheus server", function () {
         listen: { host: "127.0.0.1", port: 0 },
         token: TOKEN,
         folder: join(folder, "gateway"),
-        labels: { host: ["Hostname", "hostname", "instance"], isPodOfExporter: false },
+        labels: { host: ["Hostname", "hostname", "instance"] },
         oracles: [program.apiUrl],
         isPrivateAllowed: true,
         timeoutMs: scaledMs(10_000),

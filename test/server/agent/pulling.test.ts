@@ -272,7 +272,7 @@ describe("pulling from the query API", () => {
               folder,
               oracles: [],
               isPrivateAllowed: true,
-              labels: { host: [], isPodOfExporter: false },
+              labels: { host: [] },
               maxJournalBytes: 1e8,
               closeDelaySec: 60,
               timeoutMs: scaledMs(10_000),

@@ -10,7 +10,7 @@ import { STALE, compressed, writeRequest, writeRequestV2, type WrittenSeries } f
 import { parseScrape } from "../protocol/parseScrape.ts";
 
 const HOSTS = new Set(["gpu-a", "gpu-b"]);
-const LABELS = { host: ["Hostname", "hostname", "instance"], isPodOfExporter: false };
+const LABELS = { host: ["Hostname", "hostname", "instance"] };
 const ENERGY = "DCGM_FI_DEV_TOTAL_ENERGY_CONSUMPTION";
 const AT = 1_764_000_000_000;
 
@@ -152,22 +152,6 @@ describe("remote write", () => {
         return Object.entries(scrape.drops).flatMap(([reason, count]) => (count > 0 ? [reason] : []));
       });
       expect(drops.flat()).to.deep.equal(["notANumberCount", "outOfRangeCount", "negativeCount", "blankCount"]);
-    });
-
-    it("takes the workload's pod, not the exporter's, however Prometheus named it", () => {
-      const renamed = series(ENERGY, [[1, AT]], { pod: "dcgm-exporter-x", exported_pod: "train-7" });
-      const idle = series(ENERGY, [[1, AT]], { pod: "dcgm-exporter-x" });
-      const workload = (one: WrittenSeries, isPodOfExporter: boolean) => {
-        const { scrapes } = readWrite(writeRequest([one]), HOSTS, { ...LABELS, isPodOfExporter });
-        return parseScrape(scrapes[0]!.text).samples[0]!.workload;
-      };
-      expect(workload(renamed, false)).to.equal("train-7");
-      expect(workload(renamed, true)).to.equal("train-7");
-      expect(workload(idle, false)).to.equal("");
-      expect(workload(idle, true)).to.equal("");
-      const unknown = series(ENERGY, [[1, AT]], { pod: "gpu-telemetry-x" });
-      expect(workload(unknown, false)).to.equal("gpu-telemetry-x");
-      expect(workload(unknown, true)).to.equal("");
     });
 
     it("is refused as a whole if it is not a WriteRequest", async () => {

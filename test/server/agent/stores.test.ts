@@ -30,6 +30,14 @@ const START = Number(EPOCH) * 3600;
 const DOMAIN: Hex = `0x${"11".repeat(32)}`;
 const uuidOf = (index: number) => `GPU-abcdef00-0000-4000-8000-${String(index).padStart(12, "0")}`;
 
+const NEW_VITALS = [
+  "GPU_TEMP_CELSIUS",
+  "MEMORY_TEMP_CELSIUS",
+  "SM_CLOCK_HERTZ",
+  "MEMORY_CLOCK_HERTZ",
+  "GPU_UTIL_RATIO",
+];
+
 /** A GPU at 500 W. */
 const gpu =
   (index: number, lagSec = 0) =>
@@ -140,6 +148,9 @@ describe("a store of metrics", () => {
       ...scrapes(remap("FAILED", 11)),
       ...scrapes((sec) => gpu(12)(sec).toLowerCase(), { hostname: "aks" }),
       ...scrapes(gpu(13), { instance: "slow:9400" }, 7, 2400),
+      ...NEW_VITALS.flatMap((name, at) =>
+        scrapes((sec) => `DCGM_FI_DEV_${name}{UUID="${uuidOf(40 + at)}"} ${sec + 300}`),
+      ),
       ...scrapes(gpu(14), { instance: "later:9400" }, -293, -100),
       ...["vm-0", "vm-1"].flatMap((host) => amd(host, "0", "00000000-0000-0000-0000-000000000000")),
       ...["0", "1"].flatMap((id) => amd("parted", id, `a${id}ff74a1-0000-1000-80b1-000000000000`, id)),
@@ -179,8 +190,8 @@ describe("a store of metrics", () => {
       expect(lines[0]).to.contain("the hour from 2025-11-24 16:00 UTC waits for host-2, host-13");
       await store.write(scrapes(gpu(13), { instance: "slow:9400" }, 2407));
       const restarted = begin();
-      expect(await restarted((START + 3685) * 1000)).to.equal(1);
-      expect(await restarted((START + 3690) * 1000)).to.equal(1);
+      expect(await restarted((START + 4135) * 1000)).to.equal(1);
+      expect(await restarted((START + 4140) * 1000)).to.equal(1);
       const availableMs = nodes.map(
         ({ nodeId }) => [...agent.spool.stateOf(nodeId).accumulators.values()][0]!.availableMilliSec,
       );
@@ -275,6 +286,11 @@ describe("a store of metrics", () => {
       expect(await google.discover(START + 3600)).to.deep.equal(await prometheus.discover(START + 3600));
       expect(await pulled(google, [8, 10])).to.deep.equal(await pulled(prometheus, [8, 10]));
       expect(await pulled(google, [3])).to.deep.equal(await pulled(prometheus, [3]));
+      const names = NEW_VITALS.map((_, at) => uuidOf(40 + at).toUpperCase());
+      for (const server of [google, prometheus]) {
+        const signs = await server.inquire(EPOCH, [{ names, targets: [] }], { maxGapSec: 150, showsGpus: () => true });
+        expect(names.filter((name) => signs.get(name)!.vitals.some(({ isChanged }) => isChanged))).to.deep.equal(names);
+      }
     });
 
     it("is read in lower case, as Azure's answers", async () => {

@@ -68,6 +68,13 @@ describe("a monitor's folder", function () {
     ]);
   });
 
+  it("opens the settings of a monitor that stored the allocation exported_pod", async () => {
+    await init("earlier");
+    writeFileSync(path("earlier/monitor.json"), text("earlier/monitor.json").replace('"pod"', '"exported_pod"'));
+    expect(text("earlier/monitor.json")).to.contain("exported_pod");
+    expect((await init("earlier")).code).to.equal(0);
+  });
+
   it("names a setting that it does not know, without its value", async () => {
     await init("unknown");
     writeFileSync(path("unknown/monitor.json"), text("unknown/monitor.json").replace("{", '{"password":"made-up",'));

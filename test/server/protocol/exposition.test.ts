@@ -117,6 +117,9 @@ describe("protocol exposition", () => {
       expect(readScrape(since)).to.deep.equal(readScrape(before));
       expect(readScrape(since).samples[0]).to.include({ energyMJ: 5_000_000_000n, powerMilliW: 412_500n });
     });
+    it("reads the counter under the name that OpenTelemetry gives it", () => {
+      expect(readScrape(since.replace("JOULES_TOTAL", "JOULES_TOTAL_total"))).to.deep.equal(readScrape(since));
+    });
     it("prefers the finer old counter where an exporter has both", () => {
       const both = before.replace("5000000000", "5000000499") + since;
       const { samples, drops } = readScrape(both);
@@ -134,45 +137,18 @@ describe("protocol exposition", () => {
     });
   });
 
-  describe("after Prometheus gave it the labels of the exporter's own pod", () => {
-    // What a scrape makes of the exporter's labels. Its own labels win with `honor_labels`; otherwise those of the target
-    // win, and the exporter's get another name.
-    type Labels = Record<string, string>;
-    const scraped = (own: Labels, target: Labels, isHonored: boolean): string => {
-      const labels: Labels = { UUID: own["UUID"]!, ...target };
-      for (const [name, value] of Object.entries(own)) {
-        if (value === "") continue;
-        const isTaken = name in target;
-        labels[isTaken && !isHonored ? `exported_${name}` : name] = value;
-      }
-      const text = Object.entries(labels).map(([name, value]) => `${name}="${value}"`);
-      return `DCGM_FI_DEV_POWER_USAGE{${text.join(",")}} 412.500000\n`;
-    };
-    const busy = { UUID: "GPU-1", gpu: "1", pod: "train-0", namespace: "ml", container: "c" };
-    const idle = { UUID: "GPU-2", gpu: "2" };
-    const idleBefore341 = { ...idle, pod: "", namespace: "", container: "" };
-    const kubernetes = (pod: string) => ({ pod, namespace: "gpu-operator", container: "exporter" });
-    const targets = [
-      kubernetes("dcgm-exporter-x7k2p"),
-      kubernetes("nvidia-dcgm-exporter-x7k2p"),
-      kubernetes("default-metrics-exporter-x7k2p"),
-      { pod: "gpu-telemetry-x7k2p" }, // a neutral name: only the busy board's row shows that it is the exporter's
-    ];
-    for (const isHonored of [true, false])
-      it(`a busy board is allocated and an idle one is not, with honor_labels ${isHonored}`, () => {
-        for (const target of targets)
-          for (const other of [idle, idleBefore341]) {
-            const text = scraped(other, target, isHonored) + scraped(busy, target, isHonored);
-            const workloads = readScrape(text).samples.map(({ workload }) => workload);
-            expect(workloads, text).to.deep.equal(["train-0", ""]);
-          }
-        for (const target of targets.slice(0, 3))
-          expect(readScrape(scraped(idle, target, isHonored)).samples[0]!.workload, target.pod).to.equal("");
-      });
-    it("recognises a workload even if its name contains an exporter's name", () => {
-      const job = { ...busy, pod: "onnx-exporter-7" };
-      expect(readScrape(scraped(job, {}, true)).samples[0]!.workload).to.equal("onnx-exporter-7");
-    });
+  it("takes a pod for the exporter's own only if the `up` of the row's target names it", () => {
+    const own = 'job="gpus",instance="a:9400",namespace="gpu-operator",pod="dcgm-exporter-x7k2p"';
+    const workload = (labels: string, up = own) =>
+      readScrape(`DCGM_FI_DEV_POWER_USAGE{UUID="GPU-1",${labels}} 1\nup{${up}} 1\n`).samples[0]!.workload;
+    expect(workload(own)).to.equal("");
+    expect(workload(`${own},hpc_job="417"`)).to.equal("417");
+    expect(workload(`${own},pod_name="of-a-relabelling"`)).to.equal("");
+    const many = Array.from({ length: 100 }, (_, at) => `feature_${at}="true",`).join("");
+    expect(workload(many + own, many + own)).to.equal("");
+    for (const other of ["gpus", "a:9400", "gpu-operator", "x7k2p"])
+      expect(workload(own, own.replace(other, "other")), other).to.equal("dcgm-exporter-x7k2p");
+    expect(workload('pod="train-0",exported_pod=""')).to.equal("train-0");
   });
 
   describe("of a board that is divided by MIG", () => {
@@ -188,6 +164,15 @@ describe("protocol exposition", () => {
         })
         .join("");
     const activePpm = (...given: Parameters<typeof text>) => readScrape(text(...given)).samples[0]!.smActivePpm;
+
+    it("takes the mean of a slice's compute instances, and the workload of either", () => {
+      const rowsOf = (instance: number, active: number, pod: string) => {
+        const labels = `UUID="GPU-1",GPU_I_PROFILE="7g.80gb",GPU_I_ID="1",GPU_CI_ID="${instance}",pod="${pod}"`;
+        return `DCGM_FI_PROF_SM_ACTIVE{${labels}} ${active}\nDCGM_FI_DEV_TOTAL_ENERGY_CONSUMPTION{${labels}} ${900 - instance}\n`;
+      };
+      const [sample] = readScrape(rowsOf(0, 0, "") + rowsOf(1, 0.8, "train")).samples;
+      expect(sample).to.include({ smActivePpm: 400_000n, workload: "train" });
+    });
 
     it("sums the activity of the slices by their size", () => {
       expect(

@@ -54,6 +54,17 @@ describe("the labels that an exporter copies from a pod", () => {
     expect(readScrape(text).samples.map(({ smActivePpm }) => smActivePpm)).to.deep.equal([100_000n, 100_000n]);
   });
 
+  it("change nothing in the rows of a compute instance", () => {
+    const slice = 'GPU_I_PROFILE="1g.23gb",GPU_I_ID="3",GPU_CI_ID="0",';
+    const labels = { exported_GPU_I_PROFILE: "7g.180gb", exported_pod: "other" };
+    expect(readScrape(exportWith(labels, slice))).to.deep.equal(readScrape(exportWith({}, slice)));
+  });
+
+  it("are not looked for in a row without a pod, to which a relay has appended a container", () => {
+    const text = exportWith({}).replace(/container=.*pod=/g, 'exported_namespace="docker",exported_pod=');
+    expect(readScrape(text).samples.map(({ workload }) => workload)).to.deep.equal(["train-0", "train-1"]);
+  });
+
   it("do not rename a GPU in the sorted rows of a Prometheus, whose own renaming still counts", () => {
     const idOf = (labels: string) => readScrape(`DCGM_FI_DEV_POWER_USAGE{${labels}} 1`).samples[0]!.uuid;
     expect(idOf(`UUID="${uuidOf(0)}",exported_UUID="${uuidOf(1)}"`)).to.equal(uuidOf(0));

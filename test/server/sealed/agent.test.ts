@@ -141,7 +141,7 @@ describe("sealing in agent and gateway", () => {
       { ...OPEN, sign, hostname: "a", lotHostCount: 8, sealKeys: SECRET },
       { ...OPEN, sign, hostname: "b", lotHostCount: 8, nodeId: 4n, isOpen: true },
     ];
-    const labels = { host: ["instance"], isPodOfExporter: false };
+    const labels = { host: ["instance"] };
     const own = { nodes, labels, listen: settings.metrics, token: "word", oracles: [oracle.url] };
     let nowMs = clock.nowMs() + 3_598_000;
     const gateway = await runGateway(
