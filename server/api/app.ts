@@ -14,7 +14,7 @@ import { SETTINGS } from "../base/settings.ts";
 import { Failure } from "../base/failure.ts";
 import { sharedRead } from "../base/sharedRead.ts";
 import { VERSION } from "../base/version.ts";
-import { readSecret } from "../keys/secrets.ts";
+import { readOpeningSecret } from "../keys/secrets.ts";
 import { answering } from "./answering.ts";
 import { bodyBudget } from "./bodyBudget.ts";
 import { limitConnections } from "./connections.ts";
@@ -316,7 +316,7 @@ function withoutBondAlerts(sources: Sources & Sinks): Sources & Sinks {
 /** The secret that seals sessions: from its file, so that sessions outlive the program, or a new one. */
 function sessionSecret({ sessionKeyFile }: Config): Buffer {
   if (sessionKeyFile === undefined) return randomBytes(32);
-  const secret = readSecret(sessionKeyFile, SETTINGS.sessionKeyFile.env);
+  const secret = readOpeningSecret(sessionKeyFile, SETTINGS.sessionKeyFile.env);
   if (secret.length < 32)
     throw new Failure(
       "Session_ShortKey",

@@ -10,7 +10,7 @@ import { Failure, messageOf } from "../base/failure.ts";
 import { readJsonFile } from "../base/jsonFile.ts";
 import { outlasting } from "../base/outage.ts";
 import type { StoreOptions } from "../store/store.ts";
-import { decodeText } from "../protocol/files/text.ts";
+import { FileFault, decodeText } from "../protocol/files/text.ts";
 import { parseDeployment, type Deployment } from "../protocol/deployment.ts";
 import { helpList } from "./help.ts";
 
@@ -123,6 +123,7 @@ export function readText(file: string, env: string): string {
   try {
     return decodeText(readAtMost(file, MAX_TEXT_BYTES));
   } catch (error) {
-    throw new Failure("Config_Unreadable", `${env}: ${messageOf(error)}`);
+    const line = error instanceof FileFault && error.line !== undefined ? `line ${error.line}: ` : "";
+    throw new Failure("Config_Unreadable", `${env}: ${line}${messageOf(error)}`);
   }
 }

@@ -10,7 +10,7 @@ import type { NodePoint } from "../protocol/telemetry/nodePoint.ts";
 import { P256_ORDER, signedBytes } from "../protocol/telemetry/signature.ts";
 import { parseEcdsa } from "./external.ts";
 import { PKCS11_OPTIONS, openTokenKey } from "./pkcs11.ts";
-import { readPrivateFile, readSecret, type KeyRules } from "./secrets.ts";
+import { readOpeningSecret, readPrivateFile, readSecret, type KeyRules } from "./secrets.ts";
 import { parseKeyUri, type KeyUri } from "./uri.ts";
 
 /** A node's P-256 key, wherever it is kept. */
@@ -73,7 +73,7 @@ function pemSigner({ place, options }: KeyUri, rules: KeyRules): NodeSigner {
       "Config_Key",
       `the node key ${place} is encrypted; name the file with its password: pem:FILE?password-file=FILE`,
     );
-  const passphrase = passwordFile === undefined ? undefined : readSecret(passwordFile, "the password file");
+  const passphrase = passwordFile === undefined ? undefined : readOpeningSecret(passwordFile, "the password file");
   let key: KeyObject;
   try {
     key = createPrivateKey({ key: pem, format: "pem", ...(passphrase === undefined ? {} : { passphrase }) });

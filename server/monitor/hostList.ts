@@ -3,15 +3,16 @@ import { stringify } from "csv-stringify/sync";
 import { readAtMost } from "../base/boundedFile.ts";
 import { Failure, messageOf } from "../base/failure.ts";
 import { MARKETS, type CurrencyCode } from "../model/deal/markets.ts";
+import { describeCurrency, type OwnCurrency } from "../protocol/currencyNames.ts";
 import { withoutFormulas } from "../protocol/files/cellText.ts";
 import { serialOf } from "../protocol/files/readings.ts";
 import { Records, someOf, type Units } from "../protocol/files/records.ts";
 import { plainName, readTable } from "../protocol/files/table.ts";
-import { FileFault, decodeText } from "../protocol/files/text.ts";
+import { FileFault, TABLE_FORMAT, decodeText } from "../protocol/files/text.ts";
 import { WATTS } from "../protocol/files/units.ts";
 import { isBoardName, wattsOf } from "../protocol/hardware/gpuModels.ts";
 import { printable } from "../protocol/printable.ts";
-import { DAY_SEC } from "../protocol/seconds.ts";
+import { TableCurrencies } from "../protocol/tableCurrencies.ts";
 import { notationOf } from "../wording/amountNotation.ts";
 import { dayOf, declarationsOf, hostsAt, loansAt, type Declarations, type Entry } from "./declarations.ts";
 import { clockAt, fleetOf, pathIn, writeJson, type Host } from "./folder.ts";
@@ -62,6 +63,18 @@ export function withHostList<T>(folder: string, read: (bytes: Uint8Array) => T):
   }
 }
 
+/** A warning if the folder's list is no text that can be read. The hosts that are recorded do not need the list. */
+export function checkListEncoding(folder: string): string[] {
+  const file = pathIn(folder, "hostList");
+  try {
+    decodeText(readAtMost(file, MAX_BYTES), TABLE_FORMAT);
+    return [];
+  } catch (error) {
+    if (!(error instanceof FileFault)) return [];
+    return [`The recorded hosts are still measured, but none can be added or corrected: ${error.in(file)}.`];
+  }
+}
+
 /** The entries of the folder's list, whose days are remembered. */
 export function readEntries(folder: string, declared = declarationsOf(folder)) {
   const fleet = fleetOf(folder);
@@ -92,8 +105,10 @@ export function entriesIn(bytes: Uint8Array, fleet: readonly Host[], declared: D
   const ids = table.texts("id");
   const powers = table.numbers("watts", WATTS);
   const costs: Record<string, number[]> = {};
+  const named = new TableCurrencies(bytes, COLUMNS);
+  const owns: Record<string, OwnCurrency> = {};
   const formerMs = ids.map((id) => Date.parse(unlisted.get(id.toLowerCase())?.commissioned ?? ""));
-  const [days, pledges] = [table.moments("commissioned", undefined, { formerMs }), table.texts("pledged")];
+  const [days, pledges] = [table.days("commissioned", { formerMs }), table.texts("pledged")];
   const doubts: { name: string; text: string }[] = [];
   const modelWatts = new Map<string, number>();
   const entries = ids.flatMap((id, row): Entry[] => {
@@ -118,16 +133,18 @@ export function entriesIn(bytes: Uint8Array, fleet: readonly Host[], declared: D
     if (isPledged && loan === undefined)
       throw wrong("lender", `${loans.map(loanText).join(" or ")}; monitor init --add-lender adds another`);
     const { currency, loanId } = loan ?? loans[0]!;
+    const own = (owns[currency] ??= describeCurrency(currency));
+    named.requireOwn(table.lines[row]!, own, `give the cost in ${currency}, the loan's --currency`);
     const cost = (costs[currency] ??= table.numbers("cost_per_gpu", unitsOf(currency)))[row]!;
     const watts = Math.round(powers[row]!);
-    const dayAt = Math.floor((days[row]?.ms ?? 0) / 1000 / DAY_SEC) * DAY_SEC;
+    const dayAt = days[row]!;
     if (!(watts >= 1 && watts <= MAX_WATTS && watts * WATTS_TOLERANCE >= host.seenWatts))
       throw wrong("watts", `the design power of one ${host.model}, which drew ${host.seenWatts} W here`);
     if ((modelWatts.get(host.model) ?? watts) !== watts) throw wrong("watts", `the same in all rows of ${host.model}`);
     modelWatts.set(host.model, watts);
     if (!(cost >= 1 && cost <= MAX_COST))
       throw wrong("cost_per_gpu", `the price of one GPU in ${currency}, the loan's --currency`);
-    if (dayAt <= 0 || dayAt > clockAt())
+    if (!(dayAt > 0 && dayAt <= clockAt()))
       throw wrong(
         "commissioned",
         "the first day of service with a year of four digits, such as 2026-03-01 or 1-Mar-2026, and not after today in UTC",

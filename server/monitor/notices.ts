@@ -46,7 +46,7 @@ export function openNotices(ledger: Ledger, apiUrl: string) {
   /** A warning that several lenders get is cut short, because it may name the hosts or the loan of one. */
   const warningsFor = (loanId: string, isAlone: boolean) =>
     [...warnings].flatMap(([topic, texts]) => {
-      if (topic === "limits") return texts.map((text) => ownNotice(`limits/${text}`, text, true));
+      if (topic === "limits" || topic === "list") return texts.map((text) => ownNotice(`${topic}/${text}`, text, true));
       if (isAlone || topic === `mail/${loanId}`)
         return texts.map((text, index) => ownNotice(`${topic}/${index}`, text, false));
       if (topic.startsWith("mail/") || texts.length === 0) return [];

@@ -11,6 +11,7 @@ import { isOutage } from "../base/outage.ts";
 import { SITE_FACTORS } from "../deploy/siteFactors.ts";
 import { startProgram } from "../local.ts";
 import { DAY_SEC } from "../protocol/seconds.ts";
+import { shellWord } from "../protocol/shellWord.ts";
 import { renameHosts, takeHostList } from "./changes.ts";
 import { isDatabaseError, watchDatabase } from "./databaseWatch.ts";
 import { declarationsOf, loansAt } from "./declarations.ts";
@@ -25,7 +26,7 @@ import {
   type Run,
   type Say,
 } from "./folder.ts";
-import { readEntries } from "./hostList.ts";
+import { checkListEncoding, readEntries } from "./hostList.ts";
 import { planImport } from "./history.ts";
 import { openHours } from "./hours.ts";
 import { ensureToken } from "./keys.ts";
@@ -51,7 +52,7 @@ export async function runMonitor(folder: string, signal: AbortSignal, say: Say):
   const closing = openClosing();
   closing.add(takeLock(join(folder, "monitor.lock"), { code: "Monitor_InUse", what: folder, remedy: "stop it first" }));
   try {
-    await requirePort(settings.host, settings.port, `with rackbond monitor init ${folder} --port`);
+    await requirePort(settings.host, settings.port, `with rackbond monitor init ${shellWord(folder)} --port`);
     let whyOpen: string | undefined;
     const checkReady = (nextEpoch: bigint) => requireTimely(nextEpoch, dueEpoch(settings), whyOpen);
     const { ledger, program, failed, apiUrl } = await exclusively(folder, say, () =>
@@ -91,6 +92,7 @@ export async function runMonitor(folder: string, signal: AbortSignal, say: Say):
       // While hours are overdue, the disk may be too full for the lock, and the notices must still go out.
       if (program.nextEpoch() > dueEpoch(settings))
         notices.warn("limits", limitWarnings(roomOf(folder, await exclusively(folder, say, () => renewLots(ledger)))));
+      notices.warn("list", checkListEncoding(folder));
       const unsaved = (error: unknown) => [`The monthly report is not saved yet: ${messageOf(error)}`];
       notices.warn("report", await saveMonths(ledger, program.sources).catch(unsaved));
       await notices.send();

@@ -1,6 +1,5 @@
 import { plainValue } from "../protocol/files/pasted.ts";
 import { momentReadings } from "../protocol/files/readings.ts";
-import { DAY_SEC } from "../protocol/seconds.ts";
 import type { Typed } from "./typed.ts";
 
 // Reads a single time, day or month. Unlike a cell of a table, it has no neighbours that could settle 01/02/2027.
@@ -30,7 +29,8 @@ export function typedTime(text: string): Typed<number> {
 export function typedDay(text: string): Typed<string> {
   const { value = 0, fault, meanings } = typedTime(text);
   if (meanings !== undefined) return { fault, meanings };
-  return value > 0 && value % DAY_SEC === 0 ? { value: dayOf(value * 1000) } : { fault: NO_DAY };
+  const { first, second } = momentReadings(text);
+  return value > 0 && value * 1000 === (first ?? second)?.dayMs ? { value: dayOf(value * 1000) } : { fault: NO_DAY };
 }
 
 /** The start of a day in UTC, in Unix seconds. */

@@ -188,7 +188,7 @@ describe("telemetry of a run", () => {
       ["of comments only", () => file("comments.prom", "# HELP x\n# TYPE x gauge\n"), "no dcgm-exporter sample"],
       ["JSON", () => file("q.json", '{"status":"success"}'), "not dcgm-exporter text: Exposition_Malformed: line 1"],
       ["HTML", () => file("p.html", "<html>\n</html>"), "not dcgm-exporter text: Exposition_Malformed: line 1"],
-      ["binary", () => file("b.bin", Buffer.from([0, 255, 1, 254, 10, 7])), "this is not a text file"],
+      ["binary", () => file("b.bin", Buffer.from([0, 255, 1, 254, 10, 7])), ":1: a character here is not in UTF-8"],
       ["without a UUID", () => file("node.prom", "node_load1 0.5\n"), "no dcgm-exporter sample with a UUID label"],
       ["cut off", () => file("cut.prom", `${recording("1", "1")}DCGM_FI_DEV_POWER_USAGE{UUID="GPU`), "line 3"],
       ["not gzip, by its name", () => file("x.prom.gz", "plain"), "cannot be read: incorrect header check"],
@@ -211,7 +211,7 @@ describe("telemetry of a run", () => {
       it(`refuse a file that is ${name}, by its name`, () => {
         const path = make();
         expect(() => replayScrapes([path], AT))
-          .to.throw(`${path}: `)
+          .to.throw(`${path}:`)
           .with.property("message")
           .that.contains(message);
       });

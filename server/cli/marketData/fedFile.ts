@@ -2,7 +2,7 @@ import { dayText } from "../../model/risk/figureWords.ts";
 import { jsonOf } from "../../protocol/files/json.ts";
 import { Records, someOf } from "../../protocol/files/records.ts";
 import { MAX_ROW_BYTES, plainName } from "../../protocol/files/table.ts";
-import { decodeText, FileFault } from "../../protocol/files/text.ts";
+import { decodeText, FileFault, TABLE_FORMAT } from "../../protocol/files/text.ts";
 import { oneUnit } from "../../protocol/files/units.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
 
@@ -47,7 +47,7 @@ export function averageOf(index: string, given?: Average): Average | undefined {
 /** The newest rate of an index in the file. Refuses a file that is out of date. */
 export function newestFedRate(bytes: Uint8Array, index: string, nowAt: number, givenAverage?: Average) {
   const average = averageOf(index, givenAverage);
-  const all = /^\s*[{[]/.test(decodeText(bytes)) ? jsonRows(bytes, average) : tableRows(bytes, average);
+  const all = /^\s*[{[]/.test(decodeText(bytes, TABLE_FORMAT)) ? jsonRows(bytes, average) : tableRows(bytes, average);
   const type = average === undefined ? index : "SOFRAI";
   const untyped = all.find((row) => row.type === "");
   if (untyped !== undefined) throw new FileFault("a row has no rate type; download the file again", untyped.line);
@@ -74,11 +74,11 @@ function tableRows(bytes: Uint8Array, average: Average | undefined): Row[] {
     throw new FileFault("it has no column Effective Date, so it is not the New York Fed's file");
   const rate = average === undefined ? "Rate" : `${average}-Day Average SOFR`;
   const table = new Records<string>(bytes, { "Effective Date": [], "Rate Type": [], [rate]: [] });
-  const days = table.moments("Effective Date", undefined, { isMonthFirst: true });
+  const days = table.days("Effective Date", { isMonthFirst: true });
   const percents = table.numbers(rate, PERCENT);
   return table.texts("Rate Type").map((type, row) => ({
     type,
-    dayAt: (days[row]?.ms ?? Number.NaN) / 1000,
+    dayAt: days[row]!,
     percent: percents[row]!,
     line: table.lines[row],
   }));

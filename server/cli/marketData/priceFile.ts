@@ -3,11 +3,13 @@ import { parseUnits } from "ethers";
 import { medianWad } from "../../actions/marketData/quotes.ts";
 import { dayText } from "../../model/risk/figureWords.ts";
 import { max, min } from "../../protocol/bigints.ts";
+import { describeCurrency } from "../../protocol/currencyNames.ts";
 import { Records, someOf } from "../../protocol/files/records.ts";
 import { plainName } from "../../protocol/files/table.ts";
 import { FileFault } from "../../protocol/files/text.ts";
 import { pricesPer } from "../../protocol/files/units.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
+import { TableCurrencies } from "../../protocol/tableCurrencies.ts";
 
 // Reads a publisher's table of GPU prices. A row is one offer or trade, and a model's quote is the median of its rows.
 
@@ -61,9 +63,12 @@ export function pricesOf(bytes: Uint8Array, query: PriceQuery): { prices: ModelP
   const [models, texts] = [table.texts(modelTitle), table.texts(price)];
   const dollars = table.numbers(price, pricesPer("GPU-hour"));
   const currencies = table.has("currency") ? table.texts("currency") : undefined;
+  const [named, dollar] = [new TableCurrencies(bytes, names), describeCurrency("USD")];
+  table.markUsed(named.places);
   const rateOf = (row: number) => {
-    if (currencies !== undefined && !/^(?:usd|(?:us)?\$)$/i.test(currencies[row]!))
+    if (currencies !== undefined && !dollar.isNamedBy(currencies[row]!))
       throw new FileFault("this price is not in USD; convert it, or add --where currency=USD", table.lines[row]);
+    named.requireOwn(table.lines[row]!, dollar, "give the price in USD");
     if (!(dollars[row]! >= LEAST_DOLLARS && dollars[row]! <= MOST_DOLLARS))
       throw new FileFault(
         `"${texts[row]!.slice(0, 40)}" is no price of one GPU-hour; write US dollars from ${LEAST_DOLLARS} to ${MOST_DOLLARS}`,
@@ -100,9 +105,12 @@ function chosenRows(table: Records<string>, date: string, query: PriceQuery): nu
   let rows = [...table.lines.keys()];
   const day = dayText(query.dayAt);
   if (table.has(date) || query.titles.date !== undefined) {
-    const daysAt = table.moments(date).map((moment, row) => {
+    const moments = table.moments(date);
+    // A column of midnights names days. Other times are those of trades or offers, which count for their day in UTC.
+    const hasTimes = moments.some((moment) => moment?.isWithinDay);
+    const daysAt = moments.map((moment, row) => {
       if (moment === undefined) throw new FileFault("this row has no date; write it as 2026-08-22", table.lines[row]);
-      return Math.floor(moment.ms / 1000 / DAY_SEC) * DAY_SEC;
+      return Math.floor((hasTimes ? moment.ms : (moment.dayMs ?? moment.ms)) / 1000 / DAY_SEC) * DAY_SEC;
     });
     rows = rows.filter((row) => daysAt[row] === Number(query.dayAt));
     if (rows.length === 0) {

@@ -4,7 +4,7 @@ import type { Readable } from "node:stream";
 
 import { readAtMost } from "../../base/boundedFile.ts";
 import { messageOf } from "../../base/failure.ts";
-import { decodeText } from "../../protocol/files/text.ts";
+import { FileFault, decodeText } from "../../protocol/files/text.ts";
 import type { DeviceList } from "../../protocol/telemetry/deviceList.ts";
 import { MAX_LIST_BYTES, readDeviceTable, type TableOptions } from "../../protocol/telemetry/deviceTable.ts";
 import { MAX_KEY_FILE_BYTES, pointOfPem, type NodePoint } from "../../protocol/telemetry/nodePoint.ts";
@@ -39,6 +39,6 @@ function pointOfFile(file: string): NodePoint {
   try {
     return pointOfPem(decodeText(readAtMost(file, MAX_KEY_FILE_BYTES)));
   } catch (error) {
-    throw new Error(`${file}: ${messageOf(error)}`, { cause: error });
+    throw new Error(error instanceof FileFault ? error.in(file) : `${file}: ${messageOf(error)}`, { cause: error });
   }
 }

@@ -1,3 +1,4 @@
+import { findMonth } from "./monthNames.ts";
 import { plainValue } from "./pasted.ts";
 import { FileFault } from "./text.ts";
 
@@ -50,6 +51,10 @@ function hasWholeGroups(digits: string): boolean {
 export interface Moment {
   readonly ms: number;
   readonly hasSeconds: boolean;
+  /** The day that the text names, whatever its time and zone, as that day's start in UTC. */
+  readonly dayMs?: number;
+  /** Whether the text has a time of day other than the midnight at which its day begins. */
+  readonly isWithinDay?: boolean;
 }
 
 const DAY_AND_CLOCK = /^(\d{4}\D\d{1,2}\D\d{1,2}|[^:]*?\d{4})(?:(?:,\s*|\s+|t)(\d{1,2}:.*))?$/i;
@@ -58,10 +63,6 @@ const YEAR_FIRST = /^(\d{4})(?:([-/.])(\d{1,2})\2(\d{1,2})|(\d{2})(\d{2}))$/;
 const YEAR_LAST = /^(\d{1,2})([-/.])(\d{1,2})\2(\d{4})$/;
 const DAY_AND_NAME = /^(\d{1,2})[\s.-]*([a-z]{3,})[\s.,-]*(\d{4})$/i;
 const NAME_AND_DAY = /^([a-z]{3,})[\s.]*(\d{1,2})[\s,]+(\d{4})$/i;
-/** How the months begin in English, German and French, without accents. */
-const MONTHS = "jan feb|fev mar|maer|mrz apr|avr may|mai jun|juin jul|juil aug|aou sep oct|okt nov dec|dez"
-  .split(" ")
-  .map((starts) => new RegExp(`^(?:${starts})`));
 /** From Sunday on. English names may be cut short. */
 const WEEKDAYS = [
   "sun(?:day)?|sonntag|dimanche",
@@ -89,7 +90,7 @@ export function momentReadings(text: string): Readings<Moment> {
   const [first, second] = dayReadings(day).map((dayMs) =>
     dayMs === undefined || (weekday !== -1 && new Date(dayMs).getUTCDay() !== weekday)
       ? undefined
-      : { ms: dayMs + time.ms, hasSeconds: time.hasSeconds },
+      : { ...time, ms: dayMs + time.ms, dayMs },
   );
   return { ...(first === undefined ? {} : { first }), ...(second === undefined ? {} : { second }) };
 }
@@ -108,11 +109,6 @@ function plainMoment(text: string): { plain: string; weekday: number } {
   return { plain: plain.trim(), weekday };
 }
 
-/** The number of a month by its name; 0 if there is none. */
-function monthOf(name: string): number {
-  return MONTHS.findIndex((start) => start.test(name)) + 1;
-}
-
 /** The start of a day, with the month before the day and with the day before the month. */
 function dayReadings(text: string): [first?: number | undefined, second?: number | undefined] {
   const same = (year: string, month: string | number, day: string): [number?, number?] => {
@@ -122,9 +118,9 @@ function dayReadings(text: string): [first?: number | undefined, second?: number
   const yearFirst = YEAR_FIRST.exec(text);
   if (yearFirst !== null) return same(yearFirst[1]!, yearFirst[3] ?? yearFirst[5]!, yearFirst[4] ?? yearFirst[6]!);
   const [, dayBefore, nameAfter = "", yearAfter = ""] = DAY_AND_NAME.exec(text) ?? [];
-  if (dayBefore !== undefined) return same(yearAfter, monthOf(nameAfter), dayBefore);
+  if (dayBefore !== undefined) return same(yearAfter, findMonth(nameAfter), dayBefore);
   const [, name, dayAfter = "", namedYear = ""] = NAME_AND_DAY.exec(text) ?? [];
-  if (name !== undefined) return same(namedYear, monthOf(name), dayAfter);
+  if (name !== undefined) return same(namedYear, findMonth(name), dayAfter);
   const [, one = "", mark, two = "", year] = YEAR_LAST.exec(text) ?? [];
   if (year === undefined) return [];
   // With points between them, the day always comes before the month.
@@ -152,7 +148,7 @@ function clockOf(text: string): Moment | undefined {
   const [, sign, zoneHour = "0", zoneMinute = "0"] = /^([+-])(\d{2}):?(\d{2})?$/.exec(zone) ?? [];
   const offsetMinutes = (sign === "-" ? -1 : 1) * (Number(zoneHour) * 60 + Number(zoneMinute));
   const ms = ((hour * 60 + minute - offsetMinutes) * 60 + sec) * 1000 + Number(fraction.padEnd(3, "0").slice(0, 3));
-  return { ms, hasSeconds: second !== undefined };
+  return { ms, hasSeconds: second !== undefined, isWithinDay: hour + minute + sec > 0 };
 }
 
 /** The number of significant digits that a spreadsheet keeps. */

@@ -1,3 +1,4 @@
+import { DAY_SEC } from "../seconds.ts";
 import { decimalReadings, momentReadings, type Moment, type Readings } from "./readings.ts";
 import { readTable, unitInTitle, type ColumnNames, type Separator } from "./table.ts";
 import { FileFault } from "./text.ts";
@@ -186,7 +187,7 @@ export class Records<C extends string> {
    * The times of a column, undefined where there is none. Of a range such as "… 10:00 - … 10:15", its start counts.
    * With `days`, that column has the day, and this one the time of day or the number of the hour. With
    * `isMonthFirst`, 03/04/2026 is in March unless the other dates of the column say otherwise. `formerMs` has the
-   * times that the rows had before a spreadsheet saved them.
+   * days that the rows had before a spreadsheet saved them.
    */
   moments(
     name: C,
@@ -207,10 +208,10 @@ export class Records<C extends string> {
     const readingsOf = (text: string, at: number) =>
       unixReadings(text) ??
       shortYearReadings(text, formerMs[at]) ??
-      narrowed(momentReadings(text), ({ ms }) => ms === formerMs[at]);
+      narrowed(momentReadings(text), ({ dayMs }) => dayMs === formerMs[at]);
     const moments = this.#settled(texts, readingsOf, {
       isFirstUsual: (text) => isMonthFirst && text.includes("/"),
-      shownAs: ({ ms }) => new Date(ms).toISOString().slice(0, 10),
+      shownAs: ({ ms, dayMs = ms }) => new Date(dayMs).toISOString().slice(0, 10),
       remedy: `write dates as 2026-08-22${formerMs.length > 0 ? ", or in a spreadsheet as 22-Aug-2026" : ""}`,
     });
     const { title, unit } = this.#columns.get(name)!;
@@ -220,6 +221,17 @@ export class Records<C extends string> {
       if (offsetMs !== undefined) return { ...moment, ms: moment.ms - offsetMs };
       const remedy = "export the times in UTC, or with their offset";
       throw new FileFault(`the zone "${unit.slice(0, 40)}" of ${title} is unknown; ${remedy}`, this.lines[at]);
+    });
+  }
+
+  /**
+   * The day that each cell of a column names, as its start in UTC in Unix seconds; NaN where there is none. A Unix time
+   * names a day only if it is such a start, because it could be the midnight of any zone.
+   */
+  days(name: C, options?: { isMonthFirst?: boolean; formerMs?: readonly number[] }): number[] {
+    return this.moments(name, undefined, options).map((moment) => {
+      const dayAt = (moment?.dayMs ?? moment?.ms ?? Number.NaN) / 1000;
+      return dayAt % DAY_SEC === 0 ? dayAt : Number.NaN;
     });
   }
 
@@ -281,7 +293,7 @@ function partsOf(cell: string): { number: string; unit: string } {
 /** 26/03/01 can have its year first or last, so such a day is read only if it can be the one that its row had. */
 function shortYearReadings(text: string, formerMs?: number): Readings<Moment> | undefined {
   if (!/^\d\d?([-/.])\d\d?\1\d\d?$/.test(text)) return undefined;
-  const isFormer = (moment?: Moment) => moment !== undefined && moment.ms === formerMs;
+  const isFormer = (moment?: Moment) => moment !== undefined && moment.dayMs === formerMs;
   return [text.replace(/\d+$/, "20$&"), `20${text}`]
     .map((whole) => narrowed(momentReadings(whole), isFormer))
     .find(({ first, second }) => isFormer(first ?? second));

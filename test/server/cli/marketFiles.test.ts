@@ -36,6 +36,14 @@ describe("a publisher's price file", () => {
     ]);
   });
 
+  it("takes the days that a column of days names, in whichever zone they begin", () => {
+    for (const [title, end] of [
+      ["date", "T00:00:00+09:00"],
+      ["Date (JST)", ""],
+    ])
+      expect(priceOf(`${title},gpu,price\n2026-08-22${end},h100-sxm,2\n2026-08-23${end},h100-sxm,3`)).to.equal("2.0");
+  });
+
   it("gives the range of its rows, and warns of a count unless the prices are those of one GPU", () => {
     const textOf = (title: string) => `date,gpu,GPU count,${title}\n2026-08-22,h100-sxm,8,24\n2026-08-22,h100-sxm,1,3`;
     const { prices, notes } = read(textOf("price"));
@@ -50,12 +58,20 @@ describe("a publisher's price file", () => {
     expect(priceOf("gpu,price,Net\nh100-sxm,24,$3", { isDayNamed: true, titles: { price: "Net" } })).to.equal("3.0");
   });
 
+  it("may name the dollar in any way, and have other currencies in rows that do not count", () => {
+    const text = "date,gpu,price,currency,concurrency\n2026-08-22,h100-sxm,3,US Dollar,8\n2026-08-22,h200,4,EUR,8";
+    expect(priceOf(text)).to.equal("3.0");
+  });
+
   for (const [what, text, message] of [
     ["old rows only", "date,gpu,price\n2026-08-20,h100-sxm,3", "the newest is of 2026-08-20"],
     ["no dates and no --day", "gpu,price\nh100-sxm,3", "with --day"],
     ["a row without a date", "date,gpu,price\n2026-08-22,h100-sxm,3\n,h100-sxm,4", "this row has no date"],
     ["euros in a cell", "date,gpu,price\n2026-08-22,h100-sxm,€3", "is no price of one GPU-hour"],
     ["euros in a column", "date,gpu,price,currency\n2026-08-22,h100-sxm,3,EUR", "not in USD"],
+    ["forints under another title", "date,gpu,price,Crcy\n2026-08-22,h100-sxm,900,HUF", "not in USD"],
+    ["euros in a heading", "Prices in euros\ndate,gpu,price\n2026-08-22,h100-sxm,3", "names the currency"],
+    ["euros in the title", "date,gpu,Price €\n2026-08-22,h100-sxm,3", "names the currency"],
     ["a price of zero", "date,gpu,price\n2026-08-22,h100-sxm,0", "is no price of one GPU-hour"],
     ["prices of hosts and of GPUs", "date,gpu,price,per gpu\n2026-08-22,h100-sxm,24,3", "mean the same, but differ"],
   ] as const)
@@ -112,6 +128,11 @@ describe("the New York Fed's file", () => {
       expect(() => read(text, "TERM SOFR 1M", "2026-03-05", "30")).to.throw("no averages of TERM SOFR");
     });
   }
+
+  it("takes the effective date that a row names, whatever its time and zone", () => {
+    const text = "Effective Date,Rate Type,Rate (%)\n2026-08-20T20:00-04:00,SOFR,4.3";
+    expect(newestFedRate(Buffer.from(text), "SOFR", at("2026-08-22")).dayAt).to.equal(at("2026-08-20"));
+  });
 
   it("gives the average in the index's name, and no other", () => {
     const rates = ["SOFR 30D", "90-DAY AVERAGE SOFR", "SOFR180"].map((index) => read(CSV, index).rateE7);

@@ -2,10 +2,11 @@ import { generateKeyPairSync } from "node:crypto";
 import { readFileSync } from "node:fs";
 
 import { expect } from "chai";
-import { SigningKey } from "ethers";
+import { SigningKey, encryptKeystoreJson } from "ethers";
 
 import { isSignedBy, keyOf, pointOf } from "../../../server/attestation/nodekey.ts";
 import { openNodeSigner } from "../../../server/keys/nodeSigner.ts";
+import { readSecret } from "../../../server/keys/secrets.ts";
 import { openSigner } from "../../../server/keys/signer.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { ENCODINGS } from "../protocol/files/encodings.ts";
@@ -61,6 +62,21 @@ describe("keys", () => {
       expect(signerOf(PREIMAGE, await signer.sign(PREIMAGE))).to.equal(ADDRESS);
       const other = await openSigner(`keystore:${keystore}`, { ...PRODUCTION, passwordFile: password });
       expect(other.address).to.equal(ADDRESS);
+    });
+
+    it("opens with a password that is no text, though no new key or login takes such a one", async () => {
+      const secret = folder.write("old-password", Buffer.from("Gr\xfc\xdfe\n", "latin1"));
+      const account = { address: ADDRESS, privateKey: KEY.privateKey };
+      const store = folder.write(
+        "old.json",
+        await encryptKeystoreJson(account, "Gr\ufffd\ufffde", { scrypt: { N: 1024 } }),
+      );
+      const signer = await openSigner(`keystore:${store}?password-file=${secret}`, PRODUCTION);
+      expect(signer.address).to.equal(ADDRESS);
+      await signer.close();
+      expect((await failureOf(() => readSecret(secret, "the password file"))).message).to.equal(
+        `the password file ${secret}:1: a character here is not in UTF-8; save the file as UTF-8`,
+      );
     });
 
     for (const [name, write] of ENCODINGS.filter(([, encode]) => encode("a")[0]! > 0x7f)) {

@@ -1,10 +1,10 @@
 import { Spoiler, Stack, Text } from "@mantine/core";
 import type { Statement } from "../../../server/schemas/access.ts";
 import { MAX_FINDINGS_LENGTH } from "../../../server/schemas/papers.ts";
-import { decodeText } from "../../../server/protocol/files/text.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { portalApi } from "../../action/portalApi.ts";
 import { useAttempt } from "../../action/useAttempt.ts";
+import { readChosenText } from "../../chosenText.ts";
 import { AddressText } from "../../components/AddressText.tsx";
 import { FileChooser } from "../../components/FileChooser.tsx";
 import { Fault } from "../../components/Warning.tsx";
@@ -16,7 +16,7 @@ export function FindingsText({ statement: { findings, findingsHash } }: { statem
   const words = useWords(recordsWords);
   const { attempt, failure } = useAttempt();
   const handIn = async (file: File) => {
-    const text = decodeText(new Uint8Array(await file.slice(0, 4 * MAX_FINDINGS_LENGTH).arrayBuffer()));
+    const text = await readChosenText(file, 4 * MAX_FINDINGS_LENGTH);
     // An editor may have changed the line ends of a text that was typed into the form.
     const plain = text.replaceAll("\r\n", "\n");
     const signed = [text, plain, plain.trimEnd()].find((one) => keccakText(one) === findingsHash);

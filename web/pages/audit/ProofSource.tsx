@@ -8,6 +8,7 @@ import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import { isSealed } from "../../../server/protocol/telemetry/reading.ts";
 import { proofFileText, type ProofOrigin } from "../../../server/audit/proofFile.ts";
 import { ApiProblem, fetchAnswer, useApiQuery } from "../../api/api.tsx";
+import { readChosenText } from "../../chosenText.ts";
 import { FileChooser } from "../../components/FileChooser.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
@@ -260,11 +261,12 @@ async function proofOf(epoch: string, anchor: string, lotId: string | undefined)
 function DropFile({ onText }: { onText: (text: string) => void }) {
   const words = useWords(proofWords);
   const [isOver, setOver] = useState(false);
-  const [isTooLarge, setTooLarge] = useState(false);
+  const [fault, setFault] = useState<string>();
   const take = (file: File | undefined) => {
     if (file === undefined) return;
-    setTooLarge(file.size > MOST_FILE_BYTES);
-    if (file.size <= MOST_FILE_BYTES) void file.text().then(onText);
+    setFault(file.size > MOST_FILE_BYTES ? words.tooLarge : undefined);
+    if (file.size <= MOST_FILE_BYTES)
+      readChosenText(file).then(onText, (error: unknown) => setFault((error as Error).message));
   };
   const onDrop = (event: DragEvent) => {
     event.preventDefault();
@@ -291,7 +293,7 @@ function DropFile({ onText }: { onText: (text: string) => void }) {
       <Text size="sm" c="dimmed" ta="center">
         {words.dropHint}
       </Text>
-      {isTooLarge && <Fault>{words.tooLarge}</Fault>}
+      {fault !== undefined && <Fault>{fault}</Fault>}
       <FileChooser label={words.choose} accept=".json,application/json" onFile={take} size="xs" />
     </Stack>
   );

@@ -7,7 +7,8 @@ import { dealTemplate } from "../../../server/model/deal/template.ts";
 import { faultText } from "../../../server/model/dealFigures.ts";
 import { GPU_CATALOGUE } from "../../../server/protocol/hardware/gpuModels.ts";
 import { jsonOf } from "../../../server/protocol/files/json.ts";
-import { decodeText, FileFault } from "../../../server/protocol/files/text.ts";
+import { FileFault } from "../../../server/protocol/files/text.ts";
+import { readChosenText } from "../../chosenText.ts";
 import { MAX_DEAL_LENGTH } from "../../../server/schemas/applications.ts";
 
 // The form writes a deal file, so a typed deal and a loaded one are read and refused alike.
@@ -155,7 +156,7 @@ export function readText(text: string): ReadDeal {
 const MAX_FILE_BYTES = 4 * MAX_DEAL_LENGTH;
 
 /** The text of a deal file that the visitor has chosen. */
-export async function fileText(file: Blob, tooLong: (maxLength: number) => string): Promise<string> {
+export async function fileText(file: File, tooLong: (maxLength: number) => string): Promise<string> {
   if (file.size > MAX_FILE_BYTES) throw new Error(tooLong(MAX_DEAL_LENGTH));
-  return decodeText(new Uint8Array(await file.arrayBuffer()));
+  return await readChosenText(file);
 }

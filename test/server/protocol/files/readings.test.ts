@@ -1,5 +1,6 @@
 import { expect } from "chai";
 import { decimalReadings, momentReadings, serialOf } from "../../../../server/protocol/files/readings.ts";
+import { typedDay } from "../../../../server/wording/typedTime.ts";
 
 describe("input files: the meanings of a text", () => {
   for (const [text, first, second] of [
@@ -53,6 +54,31 @@ describe("input files: the meanings of a text", () => {
       expect(shown).to.deep.equal([first, second]);
     });
   }
+
+  it("knows a month by its whole name or its abbreviation, and by no other word that begins like it", () => {
+    const monthIn = (name: string) => {
+      const { first } = momentReadings(`17-${name}-2025`);
+      return first && new Date(first.ms).getUTCMonth() + 1;
+    };
+    for (const locale of ["en", "en-GB", "de", "de-AT", "fr", "fr-CA"])
+      for (const month of ["long", "short"] as const)
+        for (let at = 0; at < 12; at++) {
+          const name = new Date(2025, at, 17).toLocaleString(locale, { month });
+          expect(monthIn(name), name).to.equal(at + 1);
+        }
+    const others = { Mrz: 3, Maerz: 3, marzo: 3, março: 3, maio: 5, augustus: 8, septiembre: 9, noviembre: 11 };
+    for (const [name, month] of Object.entries(others)) expect(monthIn(name), name).to.equal(month);
+    for (const word of ["marras", "marraskuuta", "market", "Junk", "decade"]) {
+      expect(monthIn(word), word).to.equal(undefined);
+      expect(momentReadings(`${word} 17, 2025`), word).to.deep.equal({});
+    }
+  });
+
+  it("refuses a typed day whose time or zone would make it another", () => {
+    expect(typedDay("2026-04-01T00:00Z").value).to.equal("2026-04-01");
+    for (const text of ["2026-03-31T19:00-05:00", "2026-03-31 24:00", "2026-04-01T00:00+09:00"])
+      expect(typedDay(text).fault?.en, text).to.contain("must name a day");
+  });
 
   it("gives a serial number back that a spreadsheet took for a number, and leaves others alone", () => {
     for (const text of [

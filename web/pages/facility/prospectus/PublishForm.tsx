@@ -1,6 +1,7 @@
 import { FileInput, Group } from "@mantine/core";
 import { useState } from "react";
 import type { ActionContext } from "../../../../server/actions/action.ts";
+import { FileFault } from "../../../../server/protocol/files/text.ts";
 import { ActionButton, type Action } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { DocumentsInput } from "../../../components/DocumentsInput.tsx";
@@ -20,7 +21,11 @@ export function PublishForm({ facility }: { facility: string }) {
     ]);
     const next = await planNextVersion(context, facility, async (raise, version, last) => {
       const bytes = new Uint8Array(await file!.slice(0, MAX_PROSPECTUS_BYTES + 1).arrayBuffer());
-      return readProspectus(bytes, raise, version, { last, added: await Promise.all(documents.map(readDocument)) });
+      try {
+        return readProspectus(bytes, raise, version, { last, added: await Promise.all(documents.map(readDocument)) });
+      } catch (error) {
+        throw error instanceof FileFault && error.line !== undefined ? new FileFault(error.in(file!.name)) : error;
+      }
     });
     const isKept = { en: prospectusWords.en.isKept, ja: prospectusWords.ja.isKept };
     return { ...next, warnings: [...(next.warnings ?? []), isKept] };
