@@ -25,6 +25,7 @@ export const LOSSES = {
   uncheckedLot: "the lot is frozen or has no attestation",
   othersDeal: "your hardware is sold or pledged to another account, which no contract makes pay you",
   otherIndex: "the rent follows another index than the deployment's",
+  unallocated: "the lot's work may not count as allocated time, so an hourly lease would earn nothing",
   keptRent: "rent that the investors count on can go to the seller",
   unfrozenWallet: "the lost wallet is not frozen, so anyone can send its money to it",
   noMark: "the report key's mark is missing, which is safe only if the key has never signed",

@@ -26,6 +26,7 @@ import { Refusal } from "../../protocol/refusal.ts";
 import { BPS } from "../../protocol/units.ts";
 import { chainTimeAt, type ActionContext } from "../action.ts";
 import { unratedLeaseIds } from "../lending/lendingRisks.ts";
+import { listUnallocatedStops } from "../operator/unallocated.ts";
 import { unitOf } from "../stablecoin/wallet.ts";
 import { listDefaultStops } from "./defaultedParties.ts";
 import { listKeptRentStops } from "./keptRent.ts";
@@ -84,16 +85,22 @@ export async function judgeCreation(
   ];
 }
 
-/** Stops a creation whose sponsor, borrower or lessee is in default elsewhere, or whose seller could keep rent. */
+/**
+ * Stops a creation whose sponsor, borrower or lessee is in default elsewhere, whose seller could keep rent, or whose
+ * hourly leases would earn nothing.
+ */
 export async function listCreationStops(chain: Chain, data: string, deal?: Deal) {
   const { settings, listings, borrower } = decodeCreation(data);
   const { leases } = chain.contracts;
-  const lessees = await readInPages(listings, async ({ lotId }) => {
+  const found = await readInPages(listings, async ({ lotId }) => {
     const leaseId = await leases.leaseOf(lotId);
-    return leaseId === 0n ? [] : [(await leases.lease(leaseId)).terms.lessee];
+    return leaseId === 0n ? [] : [(await leases.lease(leaseId)).terms];
   });
+  const lettings = found.flat();
+  const lessees = lettings.map(({ lessee }) => lessee);
   return [
-    ...(await listDefaultStops(chain, [settings.sponsor, ...(borrower ? [borrower] : []), ...lessees.flat()])),
+    ...(await listDefaultStops(chain, [settings.sponsor, ...(borrower ? [borrower] : []), ...lessees])),
+    ...(await listUnallocatedStops(chain.contracts, lettings)),
     // A loan's equity, which would lose the rent, is the borrower's own.
     ...(borrower ? [] : await listKeptRentStops(chain, settings, listings, deal)),
   ];

@@ -13,7 +13,7 @@ import { listCreationStops } from "./creationChecks.ts";
 
 type Chain = Pick<ActionContext, "contracts" | "deployment" | "provider">;
 
-export const LAUNCH_LOSSES = ["noHandover", "unbondedOracles", "inDefault", "keptRent"] as const;
+export const LAUNCH_LOSSES = ["noHandover", "unbondedOracles", "inDefault", "keptRent", "unallocated"] as const;
 
 const TEST_BONDS = {
   en: "The facility's token is real, but the oracles' bonds are in test money, so a false report would cost them nothing. Use a deployment with real money.",

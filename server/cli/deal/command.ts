@@ -38,7 +38,7 @@ interface Flags extends Accepting {
 
 /** `rackbond deal`: writes and checks deal files. It needs no key, and reads a chain only if it is given one. */
 export function dealCommand(): Command {
-  return withAccepting(new Command("deal"), "inDefault", "keptRent")
+  return withAccepting(new Command("deal"), "inDefault", "keptRent", "unallocated")
     .description(DESCRIPTIONS.deal)
     .argument("[file]", "the file to check or to write; a template or schema without one is printed")
     .addOption(new Option("--template", "write a simple deal to start from").conflicts(["schema", "check"]))

@@ -101,7 +101,10 @@ export function sponsorCommand(): Command {
   verbOfOne("show", "say how far an application has come, and whose turn it is")
     .option("--save <file>", "write its deal to this new file")
     .action(reading(show));
-  verbOfOne("draft", "name the deal's lots, and draft their leases from its file; needs the operator's key")
+  withAccepting(
+    verbOfOne("draft", "name the deal's lots, and draft their leases from its file; needs the operator's key"),
+    "unallocated",
+  )
     .requiredOption("--lots <ids>", "one id for each lot of the deal, comma-separated", lotsIn)
     .action(sendingFor((context, dossier, { lots }) => planDrafting(context, dossier, lots.map(String))));
   withAccepting(

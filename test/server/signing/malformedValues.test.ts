@@ -6,7 +6,7 @@ import {
   planDraftWithdrawal,
   planOpening,
   planSigning,
-  warnOfOtherDrafts,
+  listLettingWarnings,
 } from "../../../server/actions/operator/drafts.ts";
 import { orderOfTerms } from "../../../server/model/offers.ts";
 import { termsDigest } from "../../../server/protocol/leaseTerms.ts";
@@ -65,7 +65,7 @@ describe("a draft whose terms could be shown otherwise than they are signed", fu
         await codeOf(planSigning(contextOf(s.bob.address), draft)),
         await codeOf(planOpening(contextOf(s.cast.operator.address), draft)),
         await codeOf(planDraftWithdrawal(contextOf(s.bob.address), draft)),
-        await codeOf(warnOfOtherDrafts(contextOf(s.cast.operator.address, [draft]), honest.terms)),
+        await codeOf(listLettingWarnings(contextOf(s.cast.operator.address, [draft]), honest.terms)),
       ];
       expect(codes).to.deep.equal(Array(4).fill("Draft_Malformed"));
     });

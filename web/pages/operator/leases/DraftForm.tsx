@@ -1,4 +1,4 @@
-import { Alert, Button, Group, Select, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
+import { Alert, Button, Checkbox, Group, Select, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
 import { useQueryClient } from "@tanstack/react-query";
 import { useState } from "react";
 import { commitmentSummary } from "../../../../server/actions/lessee/commitment.ts";
@@ -14,6 +14,7 @@ import {
   type DraftField,
 } from "../../../../server/wording/draftFields.ts";
 import { NO_LIVE_INDEX } from "../../../../server/wording/indexWords.ts";
+import { dialogWords } from "../../../action/dialogWords.ts";
 import { browserLocale } from "../../../amount.ts";
 import { API_KEY, sendApiRequest, useApiQuery } from "../../../api/api.tsx";
 import { useCoins } from "../../../api/coins.ts";
@@ -24,6 +25,7 @@ import { Section } from "../../../components/Section.tsx";
 import { countText, dateValue } from "../../../format.ts";
 import { useDemo } from "../../../demo/useDemo.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
+import { useChainReader } from "../../../wallet/useChain.ts";
 import { fieldWords } from "../../../words/field.ts";
 import { draftWords } from "./draftWords.ts";
 import type { Money } from "../../../parts/fleet/money.ts";
@@ -60,6 +62,10 @@ export function DraftForm({ lots, dollar, onDone }: DraftFormProps) {
   const [foldedFaultCount, setFoldedFaultCount] = useState(0);
   const [failure, setFailure] = useState<string>();
   const [isSending, setSending] = useState(false);
+  const { acceptLoss } = useWords(dialogWords);
+  const readChain = useChainReader();
+  const [found, setFound] = useState<{ lotId: string; en: string; ja: string; isAccepted: boolean }>();
+  const stop = fields.pricing !== "TakeOrPay" && found?.lotId === fields.lotId ? found : undefined;
 
   const lot = lots.find(({ lotId }) => lotId === fields.lotId);
   const models = useApiQuery("/v1/models", fields.pricing === "IndexLinked" ? { query: { limit: 200 } } : null).data;
@@ -121,6 +127,12 @@ export function DraftForm({ lots, dollar, onDone }: DraftFormProps) {
     if (terms === undefined || refused.length > 0) return;
     setSending(true);
     try {
+      if (terms.pricing !== "TakeOrPay" && stop?.isAccepted !== true) {
+        const { listUnallocatedStops } = await import("../../../../server/actions/operator/unallocated.ts");
+        const [first] = (await readChain?.(({ contracts }) => listUnallocatedStops(contracts, [terms]))) ?? [];
+        setFound(first && { ...first, lotId: terms.lotId, isAccepted: false });
+        if (first !== undefined) return;
+      }
       await sendApiRequest("POST", "/v1/lease-drafts", { terms });
       await client.invalidateQueries({ queryKey: [API_KEY] });
       onDone();
@@ -236,6 +248,18 @@ export function DraftForm({ lots, dollar, onDone }: DraftFormProps) {
         </Section>
         <ClausesPart hold={hold} />
       </Fold>
+      {stop !== undefined && (
+        <Alert color="red" role="alert" mb="md">
+          <Text size="sm" mb="sm">
+            {stop[language]}
+          </Text>
+          <Checkbox
+            label={acceptLoss}
+            checked={stop.isAccepted}
+            onChange={(event) => setFound({ ...stop, isAccepted: event.currentTarget.checked })}
+          />
+        </Alert>
+      )}
       {failure !== undefined && (
         <Alert color="red" role="alert" mb="md">
           {failure}
