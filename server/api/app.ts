@@ -78,7 +78,7 @@ import { BEHIND_HEADER } from "../protocol/serverLag.ts";
 import { PACKED_TYPE } from "../protocol/telemetry/packed.ts";
 import type { DemoContext } from "../schemas/demo.ts";
 import type { MonitorFacts } from "../schemas/walletChain.ts";
-import { SPREAD_HEADER, spreadSecOf } from "../base/hourPace.ts";
+import { SPREAD_HEADER } from "../base/hourPace.ts";
 import type { Sources } from "../readmodel/readmodel.ts";
 
 const PORTAL = fileURLToPath(new URL("../../web/dist", import.meta.url));
@@ -150,8 +150,8 @@ function newApp(options: Pick<AppOptions, "config" | "logTo"> & { readonly sourc
   // oxlint-disable-next-line typescript/require-await -- a hook without a callback must return a promise
   app.addHook("onRequest", async (request, reply) => {
     reply.header("x-request-id", request.id);
-    const nodeCount = sources.readings?.nodeCount?.();
-    if (nodeCount !== undefined) reply.header(SPREAD_HEADER, spreadSecOf(nodeCount, config.graceSec));
+    const spreadSec = sources.readings?.spreadSec?.();
+    if (spreadSec !== undefined) reply.header(SPREAD_HEADER, spreadSec);
     const encoding = request.headers["content-encoding"];
     if (encoding !== undefined && encoding !== "identity")
       throw new HttpProblem(415, "Request_UnsupportedType", "the body must be application/json without compression");

@@ -265,9 +265,9 @@ export const SETTINGS = {
   },
   graceSec: {
     env: "RACKBOND_GRACE_SEC",
-    description: "seconds after the end of an hour until its report is proposed",
+    description: "seconds after the end of an hour until its report is proposed; default: 600, or 120 on a local chain",
     type: integer(0, 86_400),
-    default: 120,
+    default: undefined,
     secret: false,
   },
   roundMs: {

@@ -1,5 +1,6 @@
 import { RetryLater } from "../base/retryLater.ts";
 import { messageOf } from "../base/failure.ts";
+import { spreadSecOf } from "../base/hourPace.ts";
 import { waitingLotIds, type Directory, type Registry } from "../chain/registry.ts";
 import { headBlock } from "../chain/events.ts";
 import { rosterOf } from "../chain/roster.ts";
@@ -24,6 +25,8 @@ export interface IntakeOptions extends Pick<ReadingSink, "sealingObstacle"> {
   readonly now: () => bigint | Promise<bigint>;
   /** The time of the newest block that `registry` knows of, if the database can be ahead of it. */
   readonly followedAt?: () => bigint;
+  /** How long the oracles wait for an hour's readings; by default not at all. */
+  readonly graceSec?: number;
   readonly threadCount: number;
   readonly readingsPerMinute: number;
   readonly nodeBurstCount?: number | undefined;
@@ -104,7 +107,7 @@ export function openIntake(options: IntakeOptions): Intake {
 
   return {
     sealingObstacle,
-    nodeCount: () => known?.nodes.size,
+    spreadSec: () => known && spreadSecOf(known.nodes.size, options.graceSec ?? 0),
     trustedCount: (from) => ingests[0]?.trustedCount(from) ?? 0,
     admit(from, byteCount) {
       for (const ingest of ingests) ingest.admit(from, byteCount);

@@ -23,8 +23,8 @@ export type Taken = ReadingReceipt | { readonly outcome: "refused"; readonly ref
 export interface ReadingSink {
   /** Why sealed readings are refused. Only null lets them in. */
   readonly sealingObstacle?: (() => string | null) | undefined;
-  /** The number of nodes that may report, once it is known. */
-  nodeCount?(): number | undefined;
+  /** The seconds over which agents should spread their sending, once the number of nodes is known. */
+  spreadSec?(): number | undefined;
   /** The number of nodes whose last new reading came from this address. */
   trustedCount?(from: string): number;
   /** Must be called before a body of this size is read. */

@@ -1,5 +1,6 @@
 import { Type } from "typebox";
 
+import { PUBLIC_GRACE_SEC } from "../base/hourPace.ts";
 import {
   GAS_CONSEQUENCES,
   gasFinding,
@@ -28,8 +29,8 @@ import { listAgentFindings } from "./securityAgent.ts";
 
 // What the chain says about reports, bonds, gas and roles.
 
-/** Oracles that have just started wait six minutes, and each has a minute to send the report. */
-const LATE_SEC = 900;
+/** After the grace period the oracles vote, each has a minute to send the report, and one may have just started. */
+const LATE_SEC = PUBLIC_GRACE_SEC + 900;
 /** As in the alert RackbondReportLate. */
 const OVERDUE_SEC = 3_600;
 const INCIDENTS = "docs/guide/running/incidents.md";
@@ -95,7 +96,10 @@ export async function reportFindings(
       watch: { unknown: ["coverage", "skipped"] },
     });
   else if (lastEpoch < startEpoch)
-    findings.push({ state: "todo", text: `none yet; the first comes a few minutes after ${utcText(dueAt)}` });
+    findings.push({
+      state: "todo",
+      text: `none yet; the first comes within a quarter of an hour after ${utcText(dueAt)}`,
+    });
   else if (reportedUntilAt < epochEndAt(lastEpoch))
     findings.push({
       state: "warn",

@@ -45,7 +45,7 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
       "no oracle of this version has run on this database; set DATABASE_URL to the oracle's, and start the oracle first",
     );
   const domain = readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);
-  const intake = intakeOf(config, host, domain, (line) => app.log.warn(line));
+  const intake = intakeOf(config, host, deployment.chainId, domain, (line) => app.log.warn(line));
   closing.add(() => intake.stop());
   const look = () => host.follower.notice().then(() => host.head());
   const app = await buildIntakeApp(config, intake, look);

@@ -8,6 +8,7 @@ import { listen } from "../../api/listen.ts";
 import { buildPeerListener } from "../../api/peerListener.ts";
 import type { Closing } from "../../base/closing.ts";
 import type { Config } from "../../base/config.ts";
+import { chooseGraceSec } from "../../base/hourPace.ts";
 import { openDeskApart } from "../../oracle/deskApart.ts";
 import type { DeskNote } from "../../oracle/deskThread.ts";
 import type { Oracle } from "../../oracle/oracle.ts";
@@ -131,6 +132,7 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
   const warn = (what: string) => (error: unknown) => app.log.warn({ err: error }, what);
   const domain = readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);
   const databaseUrl = config.databaseUrl ?? urlOfEmbedded(store.embedded!);
+  const graceSec = chooseGraceSec(config, deployment.chainId);
   const deskSettings = {
     oracleId: ORACLE_ID,
     store: { dataDir, databaseUrl, statementTimeoutMs: config.statementTimeoutMs },
@@ -143,7 +145,7 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     readingDomain: domain,
     maxDelaySec: oracleHost.maxDelaySec,
     skewSec: BigInt(config.skewSec),
-    graceSec: BigInt(config.graceSec),
+    graceSec: BigInt(graceSec),
   };
   const oracle: Oracle = oracleHost.startOracle({
     desk: openDeskApart(
@@ -158,9 +160,9 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     signer: marked,
     clock,
     transmitter,
-    graceSec: BigInt(config.graceSec),
+    graceSec: BigInt(graceSec),
     // A clock that a script drives stands still while the oracle waits.
-    startWaitSec: config.clock === "chain" || pace.isLocal ? 0n : BigInt(Math.max(RESEND_SEC, config.graceSec)),
+    startWaitSec: config.clock === "chain" || pace.isLocal ? 0n : BigInt(Math.max(RESEND_SEC, graceSec)),
     skewSec: BigInt(config.skewSec),
     roundMs: config.roundMs,
     turnSec: config.turnSec,

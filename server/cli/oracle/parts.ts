@@ -12,6 +12,7 @@ import { parseMethodology, type Methodology } from "../../protocol/telemetry/met
 import { cardListBeside } from "../../base/cardFiles.ts";
 import type { Config, SettingName } from "../../base/config.ts";
 import { Failure } from "../../base/failure.ts";
+import { chooseGraceSec } from "../../base/hourPace.ts";
 import { SETTINGS } from "../../base/settings.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
@@ -93,7 +94,13 @@ export function clockOf(config: Config, oracleHost: OracleHost): Clock {
   return config.clock === "chain" ? chainClock(() => oracleHost.followedAt(), offsetSec) : systemClock(offsetSec);
 }
 
-export function intakeOf(config: Config, oracleHost: OracleHost, domain: Hex, log: (line: string) => void): Intake {
+export function intakeOf(
+  config: Config,
+  oracleHost: OracleHost,
+  chainId: number,
+  domain: Hex,
+  log: (line: string) => void,
+): Intake {
   const { store } = oracleHost;
   const clock = clockOf(config, oracleHost);
   return openIntake({
@@ -105,6 +112,7 @@ export function intakeOf(config: Config, oracleHost: OracleHost, domain: Hex, lo
     now: () => clock.now(),
     window: { maxDelaySec: oracleHost.maxDelaySec, skewSec: BigInt(config.skewSec) },
     followedAt: () => oracleHost.followedAt(),
+    graceSec: chooseGraceSec(config, chainId),
     threadCount: config.ingestThreads,
     readingsPerMinute: config.readingsPerMinute,
     nodeBurstCount: config.nodeBurstCount,

@@ -3,6 +3,7 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
+import { PUBLIC_GRACE_SEC } from "../../../server/base/hourPace.ts";
 import type { Closing } from "../../../server/base/closing.ts";
 import { freePort } from "../../../server/base/freePort.ts";
 import { connectChain } from "../../../server/local.ts";
@@ -26,7 +27,8 @@ export const ETHER = { deployer: "0.05", gasKey: "0.005", other: "0.001" };
 export const PATIENT = { limitMs: 480_000, everyMs: 1_000 };
 /** The pilot's clock begins near the true one, by which TLS checks a certificate. */
 const PAST_DAY_COUNT = 1;
-const GRACE_SEC = 120;
+/** The servers have read a report so long after its block. */
+const READ_SEC = 120;
 
 export const dayText = (at: number) => new Date(at * 1000).toISOString().slice(0, 10);
 const freeUrl = async () => `http://127.0.0.1:${await freePort()}`;
@@ -113,11 +115,11 @@ export async function openPilot(folder: string, PATH: string, closing: Closing) 
     };
     await allGrow("scrapes_total", 2);
     await allGrow("delivered_readings_total", 2, () => chain.moveClock((epoch + 1) * HOUR_SEC));
-    await chain.moveClock((epoch + 1) * HOUR_SEC + GRACE_SEC - 10);
+    await chain.moveClock((epoch + 1) * HOUR_SEC + PUBLIC_GRACE_SEC - 10);
     const { telemetry } = contracts();
     await until(async () => (await telemetry.lastEpoch()) >= epoch, `the report of hour ${epoch}`, PATIENT);
     lastReportAt = chain.nowAt();
-    await chain.moveClock(chain.nowAt() + GRACE_SEC);
+    await chain.moveClock(chain.nowAt() + READ_SEC);
     type Hours = { items: { epoch: string; devicesReportingCount: string }[] };
     const shown = async () => (await fromPortal<Hours>("/v1/epochs")).items.find((one) => one.epoch === String(epoch));
     return Number((await until(shown, `hour ${epoch} in the portal`, PATIENT)).devicesReportingCount);

@@ -6,6 +6,7 @@ import { Wallet, id } from "ethers";
 
 import { freePort } from "../../../server/base/freePort.ts";
 import type { CheckLine } from "../../../server/status/findings.ts";
+import { reportFindings } from "../../../server/status/contracts.ts";
 import { readNetwork } from "../../../server/status/network.ts";
 import { askOracle } from "../../../server/status/oracles.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
@@ -51,7 +52,7 @@ describe("rackbond deploy status", () => {
       out.trimEnd().split("\n"),
       /^ok {4}Chain {4}chain 31337, block \d+$/,
       /^ok {4}Oracles {2}4 of 4 run 9\.9\.9, reach each other, and have the same methodology and time$/,
-      /^todo {2}Reports {2}none yet; the first comes a few minutes after 2026-01-01 01:00 UTC$/,
+      /^todo {2}Reports {2}none yet; the first comes within a quarter of an hour after 2026-01-01 01:00 UTC$/,
       /^todo {2}Reports {2}no lot is registered\. An operator runs `rackbond operator register`/,
       /^ok {4}Portal {3}ready/,
       /^ok {4}Keeper {3}runs 9\.9\.9/,
@@ -326,6 +327,18 @@ describe("rackbond deploy status", () => {
     const asked = await askOracle(await readNetwork(world.deployment, world.provider), { card, name, signer }, false);
     expect([asked.status, asked.finding?.state]).to.deep.equal([undefined, "warn"]);
     expect(asked.finding?.remedy).to.contain("--allow-private");
+  });
+
+  it("calls no report late that only waits for the grace period and the vote", async () => {
+    const listAt = async (minute: number) => {
+      const snapshot = (await world.provider.send("evm_snapshot", [])) as string;
+      await world.provider.send("evm_mine", [Date.UTC(2026, 0, 1, 1, minute) / 1000]);
+      const findings = await readNetwork(world.deployment, world.provider)
+        .then((read) => reportFindings(read, undefined, false))
+        .finally(() => world.provider.send("evm_revert", [snapshot]));
+      return findings.filter(({ watch }) => watch?.key === "late").map(({ state }) => state);
+    };
+    expect([await listAt(25), await listAt(26)]).to.deep.equal([[], ["warn"]]);
   });
 
   it("fails when no hour has been reported for long", async () => {
