@@ -4,24 +4,12 @@ import { promisify } from "node:util";
 import { Failure, messageOf } from "../base/failure.ts";
 import { readExposition } from "../protocol/telemetry/exposition.ts";
 import { parseScaled } from "../protocol/units.ts";
+import { WALL_SCALES, WALL_SELECTOR, WALL_UNITS, findNamedUnit, type WallUnit } from "../protocol/wallUnits.ts";
 import { openSource, type ExporterAccess } from "./source.ts";
-
-/** Each unit with the ending of a metric's name that means it, and its size in µW or µJ. Longer endings come first. */
-const UNITS = {
-  kWh: { ending: /_(kilo_?watt_?hours?|kwh)$/i, isPower: false, micros: 3_600_000_000_000n },
-  Wh: { ending: /_(watt_?hours?|wh)$/i, isPower: false, micros: 3_600_000_000n },
-  kJ: { ending: /_(kilojoules?|kj)$/i, isPower: false, micros: 1_000_000_000n },
-  kW: { ending: /_(kilo_?watts?|kw)$/i, isPower: true, micros: 1_000_000_000n },
-  mW: { ending: /_milli_?watts?$/i, isPower: true, micros: 1_000n },
-  W: { ending: /_(watts?|w)$/i, isPower: true, micros: 1_000_000n },
-  J: { ending: /_(joules?|j)$/i, isPower: false, micros: 1_000_000n },
-} as const;
-export type WallUnit = keyof typeof UNITS;
-export const WALL_UNITS = Object.keys(UNITS) as WallUnit[];
 
 /**
  * The source of the host's own power meter: a metric of an exporter, or a program that prints the value. Without `unit`,
- * the metric's name or what the program prints after the value decides; if neither does, the value is in joules.
+ * the metric's name or what the program prints after the value decides.
  */
 export type WallMeter = { readonly unit?: WallUnit | undefined } & (
   { readonly url: string; readonly metric: string; readonly access?: ExporterAccess } | { readonly command: string }
@@ -41,15 +29,14 @@ export interface WallOptions {
   readonly nowMs: () => number;
 }
 
-/** A metric, with labels that choose among its series, and `sum(…)` around it if they are to be added up. */
-const SELECTOR = /^(sum\s*\(\s*)?([a-zA-Z_:][\w:]*)\s*(?:\{(.*)\})?\s*(\))?$/;
 const LABELS = /^\s*(?:[a-zA-Z_]\w*\s*=\s*"[^"]*"\s*(?:,\s*|$))*$/;
 /** What sensors of 16 and 32 bits show when they have no value, in thousandths. */
 const NO_VALUES = [32_767n, 65_534n, 65_535n, 2_147_483_647n, 4_294_967_295n].map((value) => 1000n * value);
 
 /** The function that reads a wall meter's cumulative energy in mJ. Energy from power is counted since the start. */
 export function openWall(meter: WallMeter, { timeoutMs, maxGapSec, nowMs }: WallOptions): () => Promise<bigint> {
-  const read = wallReader(meter, timeoutMs);
+  // A first start has refused a bare number. An agent that ran before keeps counting one as joules.
+  const read = wallReader(meter, timeoutMs, "J");
   let energyMJ = 0n;
   let last: { readonly atMs: number; readonly powerMilliW: bigint } | undefined;
   return async () => {
@@ -64,13 +51,14 @@ export function openWall(meter: WallMeter, { timeoutMs, maxGapSec, nowMs }: Wall
   };
 }
 
-/** The function that reads what a meter shows now. It throws for a value that was not measured. */
-export function wallReader(meter: WallMeter, timeoutMs: number): () => Promise<WallValue> {
+/** The function that reads what a meter shows now. It throws for a value that was not measured, or that has no unit. */
+export function wallReader(meter: WallMeter, timeoutMs: number, bareUnit?: WallUnit): () => Promise<WallValue> {
   const read = "url" in meter ? exporterReader(meter, timeoutMs) : () => fromCommand(meter.command, timeoutMs);
   return async () => {
     const { texts, named } = await read();
-    const unit = meter.unit ?? named ?? "J";
-    const { isPower, micros } = UNITS[unit];
+    const unit = meter.unit ?? named ?? bareUnit;
+    if (unit === undefined) throw refuseBareNumber();
+    const { isPower, micros } = WALL_SCALES[unit];
     const bad = (why: string) =>
       new Failure(
         "Wall_BadValue",
@@ -79,7 +67,7 @@ export function wallReader(meter: WallMeter, timeoutMs: number): () => Promise<W
     let sum = 0n;
     for (const text of texts) {
       const value = parseScaled(text, 6);
-      if (value === null || value < 0n) throw bad("; a number of joules, or of watts with a W after it, is needed");
+      if (value === null || value < 0n) throw bad("; a number is needed, such as 850 W");
       if (isPower && NO_VALUES.includes(value / 1000n)) throw bad(", which is what a sensor shows that has no value");
       sum += value;
     }
@@ -90,20 +78,37 @@ export function wallReader(meter: WallMeter, timeoutMs: number): () => Promise<W
   };
 }
 
+/** Refuses a meter that names no unit. One that does not answer stops nothing, unless its metric's name shows that. */
+export async function demandWallUnit(meter: WallMeter, timeoutMs: number): Promise<void> {
+  if (meter.unit !== undefined) return;
+  const shown =
+    "url" in meter
+      ? { named: findNamedUnit(meter.metric) }
+      : await fromCommand(meter.command, timeoutMs).catch(() => undefined);
+  if (shown !== undefined && shown.named === undefined) throw refuseBareNumber();
+}
+
+function refuseBareNumber(): Failure {
+  return new Failure(
+    "Config_WallUnit",
+    "the wall meter names no unit, so its number could be power or energy; set --wall-unit (RACKBOND_AGENT_WALL_UNIT) to W, kW or mW for power, or to J, kJ, Wh or kWh for a counter",
+  );
+}
+
 interface Shown {
   readonly texts: readonly string[];
   readonly named: WallUnit | undefined;
 }
 
 function exporterReader({ url, metric, access }: Extract<WallMeter, { url: string }>, timeoutMs: number) {
-  const [, opened, name, labels = "", closed] = SELECTOR.exec(metric.trim()) ?? [];
+  const [, opened, name, labels = "", closed] = WALL_SELECTOR.exec(metric.trim()) ?? [];
   if (name === undefined || (opened === undefined) !== (closed === undefined) || !LABELS.test(labels))
     throw new Failure(
       "Config_Invalid",
       `the wall meter's metric must look like NAME, NAME{label="value"} or sum(NAME)`,
     );
   const wanted = [...labels.matchAll(/(\w+)\s*=\s*"([^"]*)"/g)];
-  const named = WALL_UNITS.find((unit) => UNITS[unit].ending.test(name.replace(/_total$/, "")));
+  const named = findNamedUnit(metric);
   const source = openSource(url, timeoutMs, access);
   let mostCount = 1;
   return async (): Promise<Shown> => {
@@ -149,6 +154,6 @@ async function fromCommand(command: string, timeoutMs: number): Promise<Shown> {
   }
   const [, number = "", word = ""] = /^(.*\d)\s*([a-z]+)$/i.exec(printed) ?? [];
   const named =
-    WALL_UNITS.find((unit) => unit === word) ?? WALL_UNITS.find((unit) => UNITS[unit].ending.test(`_${word}`));
+    WALL_UNITS.find((unit) => unit === word) ?? WALL_UNITS.find((unit) => WALL_SCALES[unit].ending.test(`_${word}`));
   return { texts: [named === undefined ? printed : number], named };
 }

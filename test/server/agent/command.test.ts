@@ -1,6 +1,7 @@
 import { createPrivateKey, generateKeyPairSync } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 
 import { expect } from "chai";
 
@@ -15,7 +16,7 @@ const closing: (() => Promise<unknown>)[] = [];
 const fetchText = async (url: string) => await (await fetch(url)).text();
 
 describe("rackbond agent", () => {
-  const command = new URL("../../../server/cli/rackbond.ts", import.meta.url).pathname;
+  const command = fileURLToPath(new URL("../../../server/cli/rackbond.ts", import.meta.url));
   const TELEMETRY = `0x${"11".repeat(20)}`;
 
   async function place() {
@@ -74,6 +75,23 @@ describe("rackbond agent", () => {
     const d = key.export({ format: "jwk" }).d!;
     for (const secret of [d, Buffer.from(d, "base64url").toString("hex"), pem.split("\n")[1]!])
       expect(transcript() + metrics).to.not.contain(secret);
+  });
+
+  it("refuses a wall meter without a unit at its first start, and not once it has run", async () => {
+    const { env } = await place();
+    const meter = await serve((_, response) => response.end("pdu_power 850\n"));
+    closing.push(meter.close);
+    const bare = { ...env, RACKBOND_AGENT_WALL_URL: meter.url, RACKBOND_AGENT_WALL_METRIC: "pdu_power" };
+    const first = start(bare, "--allow-private", "yes");
+    await until(() => first.child.exitCode !== null || first.transcript().includes("served at"), "the first start");
+    await first.stop();
+    expect(first.transcript()).to.match(/names no unit.*--wall-unit/);
+    expect([first.child.exitCode, existsSync(env.RACKBOND_AGENT_DATA)]).to.deep.equal([2, false]);
+    for (const flags of [["--wall-unit", "J"], []]) {
+      const { ready, stop } = start(bare, "--allow-private", "yes", ...flags);
+      await ready(/served at (\S+)\/metrics/);
+      await stop();
+    }
   });
 
   it("refuses wrong settings before it does anything, by their names", async function () {

@@ -5,8 +5,8 @@ import { expect } from "chai";
 
 import { checkWall } from "../../../server/agent/check.ts";
 import { openSource } from "../../../server/agent/source.ts";
-import { wallReader, type WallMeter } from "../../../server/agent/wall.ts";
-import { messageOf } from "../../../server/base/failure.ts";
+import { demandWallUnit, openWall, wallReader, type WallMeter } from "../../../server/agent/wall.ts";
+import { codeOf, messageOf } from "../../../server/base/failure.ts";
 import { devicesOf } from "../../../server/cli/agent/command.ts";
 import { identityLines } from "../../../server/protocol/telemetry/identityTree.ts";
 import { openFiles } from "../../../server/store/files.ts";
@@ -39,12 +39,13 @@ describe("a wall meter", () => {
       a_kilowatts: "2000000 mW",
       a_watt_hours_total: "7200000 mJ",
       a_kwh: "7200000000 mJ",
-      a: "2000 mJ",
+      a_joules_total: "2000 mJ",
     };
     shown = Object.keys(units)
       .map((name) => `${name} 2\n`)
       .join("");
     for (const [name, value] of Object.entries(units)) expect(await said(readerOf(name)), name).to.equal(value);
+    shown = "a 2\n";
     expect(await said(readerOf("a", "W"))).to.equal("2000 mW");
     expect(await said(wallReader({ command: programOf("meter", "echo 1.5 kWh") }, 5000))).to.equal("5400000000 mJ");
   });
@@ -67,7 +68,26 @@ describe("a wall meter", () => {
     };
     expect(await checked("p_watts 300\n", "p_watts")).to.match(/^taken for power in W: 300 W; .* counts as 115 W/);
     expect(await checked("p_watts 0.3\n", "p_watts")).to.contain("the GPUs alone draw 70 W. Name its unit");
-    expect(await checked("p 7200\n", "p")).to.contain("taken for a counter of J, at 2 Wh");
+    expect(await checked("p_joules 7200\n", "p_joules")).to.contain("taken for a counter of J, at 2 Wh");
+    expect(await checked("p 7200\n", "p")).to.match(/names no unit.*--wall-unit/);
+  });
+
+  it("must name a unit at a first start, which a meter that does not answer cannot stop", async () => {
+    const judge = (meter: WallMeter) => demandWallUnit(meter, 5000).then(() => "starts", codeOf);
+    const bare = [{ url: served.url, metric: 'sum(p{unit="_watts"})' }, { command: programOf("meter", "echo 850") }];
+    for (const meter of bare)
+      expect([await judge(meter), await judge({ ...meter, unit: "W" })]).to.deep.equal(["Config_WallUnit", "starts"]);
+    expect(await judge({ url: served.url, metric: "sum(p_watts)" })).to.equal("starts");
+    for (const script of ["echo 850 W", "exit 1"])
+      expect(await judge({ command: programOf("meter", script) }), script).to.equal("starts");
+  });
+
+  it("still counts a bare number as joules for an agent that runs", async () => {
+    const read = openWall(
+      { command: programOf("meter", "echo 2") },
+      { timeoutMs: 5000, maxGapSec: 150, nowMs: Date.now },
+    );
+    expect(await read()).to.equal(2000n);
   });
 });
 

@@ -2,6 +2,7 @@ import { Alert, Button, Checkbox, Group, Select, Stack, Text, TextInput } from "
 import { useInputState } from "@mantine/hooks";
 import { useState } from "react";
 import { AGENT_PLACES, AGENT_UNIT, agentEnvironment } from "../../../server/protocol/agentSettings.ts";
+import { WALL_UNITS, findNamedUnit } from "../../../server/protocol/wallUnits.ts";
 import type { LotDetail } from "../../../server/schemas/api.ts";
 import { useApiQuery } from "../../api/api.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
@@ -108,6 +109,8 @@ function SettingsPart({ lot, nodeId, exporter, onExporter }: SettingsPartProps) 
   const [allocation, setAllocation] = useState("pod");
   const [wallUrl, setWallUrl] = useInputState("");
   const [wallMetric, setWallMetric] = useInputState("");
+  const [wallUnit, setWallUnit] = useState<string | null>(null);
+  const isBare = wallMetric.trim() !== "" && findNamedUnit(wallMetric) === undefined;
   const [sealing, setSealing] = useState<Record<string, boolean>>({});
   const isSealed = sealing[lot.lotId] ?? isSealedLot(lot);
   const written = environmentOf({
@@ -125,6 +128,7 @@ function SettingsPart({ lot, nodeId, exporter, onExporter }: SettingsPartProps) 
     allowPrivate: isPrivate ? "yes" : "no",
     wallUrl: wallUrl.trim(),
     wallMetric: wallMetric.trim(),
+    wallUnit: isBare ? (wallUnit ?? "") : "",
   });
   return (
     <Section title={words.settingsTitle} lead={words.settingsLead}>
@@ -167,6 +171,18 @@ function SettingsPart({ lot, nodeId, exporter, onExporter }: SettingsPartProps) 
             onChange={setWallMetric}
             miw={260}
           />
+          {isBare && (
+            <Select
+              label={words.wallUnit}
+              description={words.wallUnitHint}
+              data={WALL_UNITS}
+              value={wallUnit}
+              onChange={setWallUnit}
+              error={wallUnit === null}
+              allowDeselect={false}
+              miw={220}
+            />
+          )}
         </Group>
         <Checkbox label={words.isPrivate} checked={isPrivate} onChange={setPrivate} />
         <Checkbox
@@ -176,7 +192,11 @@ function SettingsPart({ lot, nodeId, exporter, onExporter }: SettingsPartProps) 
           onChange={(event) => setSealing({ ...sealing, [lot.lotId]: event.currentTarget.checked })}
         />
       </Stack>
-      {"text" in written ? (
+      {isBare && wallUnit === null ? (
+        <Alert color="yellow" role="alert">
+          {words.wallUnitMissing}
+        </Alert>
+      ) : "text" in written ? (
         <CopyBlock
           title={words.environment}
           text={written.text}
