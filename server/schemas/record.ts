@@ -229,6 +229,13 @@ export const RecordSchema = Type.Object(
     isFull: Type.Optional(
       Type.Boolean({ description: "the lot has listed too many GPUs, so further hours are only in `unassigned`" }),
     ),
+    continuedFromEpoch: Type.Optional(
+      Type.String({
+        ...U64,
+        description:
+          "the hour from which a wait continues an outage; before it, or without it, a wait ends one, as in 0.10.0",
+      }),
+    ),
     olderMonths: Type.Optional(
       Type.Array(Month, {
         description: "months that 0.9.0 added, without waits, former hosts and absences, until they are made again",

@@ -98,19 +98,20 @@ describe("a fleet goes through a year's repairs", function () {
       .to.equal(Number(meters.items[0]!.meter.availableGpuSec))
       .and.be.above(200 * HOUR_SEC);
 
-    // Each of the twelve GPUs that came or moved waited for two hours. The days without readings are outages.
+    // Each of the eight sound GPUs that came or moved waited for two hours. Those hours of the dead host's GPUs, and the
+    // days without readings, are outages.
     const { total, hosts } = await readRecord();
     const countHours = (sec = "0") => Number(sec) / HOUR_SEC;
     const findGpu = (index: number) => items.find(({ name }) => name === makeUuid(index))!;
-    expect(countHours(total.waitingSec)).to.equal(2 * 12);
-    expect([8, 7, 1, 9].map((index) => countHours(findGpu(index).waitingSec))).to.deep.equal([4, 4, 0, 2]);
+    expect(countHours(total.waitingSec)).to.equal(2 * 8);
+    expect([8, 7, 1, 9].map((index) => countHours(findGpu(index).waitingSec))).to.deep.equal([4, 2, 0, 2]);
     expect(findGpu(9).service!.longestOutage!.hourCount, "until its agent had the list").to.equal(1);
     const hostDownSec = hosts.reduce((sum, { downSec }) => sum + Number(downSec), 0);
     expect(hostDownSec + Number(total.waitingSec)).to.equal(Number(total.service!.downSec));
     // The spare and the host with the new key have only the last pauses, and the hour before each agent's restart.
     const pause = 4 * 24 * DAYS_BETWEEN;
     const byHost = Object.fromEntries(hosts.map(({ nodeId, downSec }) => [nodeId, Math.floor(countHours(downSec))]));
-    expect(byHost).to.deep.equal({ 1: 2 * pause + 5, 2: 3 * pause + 1, 3: 2 * pause + 5, 4: pause + 5 });
+    expect(byHost).to.deep.equal({ 1: 2 * pause + 13, 2: 3 * pause + 1, 3: 2 * pause + 5, 4: pause + 5 });
     const dead = hosts.find(({ nodeId }) => nodeId === "1")!;
     expect(dead.gpus.filter(({ movedToNodeId }) => movedToNodeId === "3")).to.have.length(4);
     expect(findGpu(7).absences).to.have.length(1);

@@ -57,6 +57,7 @@ export function startRecomputing({ lotId, events, files, finalEpoch, served }: R
   }));
   const pendingGaps = servedGaps.filter((_, at) => served!.gaps[at]!.isPending);
   const servedEpoch = Math.min(lastEpoch, Number(served?.toEpoch ?? -1));
+  const continuedFromEpoch = Number(served?.continuedFromEpoch ?? Infinity);
   /** By month: all hours, and those that the server says it knows. */
   const [whole, asServed] = [new Map<string, LotSums>(), new Map<string, LotSums>()];
   let prior = { epoch: 0, meter: emptyMeter(0n) };
@@ -135,7 +136,7 @@ export function startRecomputing({ lotId, events, files, finalEpoch, served }: R
       const month = monthNameOf(epochStartAt(epoch));
       const sumsIn = (months: Map<string, LotSums>) => months.get(month) ?? months.set(month, openSums()).get(month)!;
       addHour(sumsIn(whole), hour);
-      if (hour.epoch <= servedEpoch) addHour(sumsIn(asServed), await restate(hour));
+      if (hour.epoch <= servedEpoch) addHour(sumsIn(asServed), { ...(await restate(hour)), continuedFromEpoch });
     },
     tabulateWhole: () => tabulate(whole, lastEpoch),
     /** What the server must say, given the hours that it calls unknown or unlisted. */

@@ -102,7 +102,7 @@ export function compareRecords(own: Table, served: Table, onDifference: OnDiffer
   // A server without the lists of its unknown hours cannot know which GPUs the lot had then.
   const isWhole = total.unknownHourCount === 0;
   const isCompared = (path: readonly string[]) =>
-    !["olderMonths", "isFull"].includes(path[0]!) &&
+    !["olderMonths", "isFull", "continuedFromEpoch"].includes(path[0]!) &&
     (isWhole || !FROM_LISTS.includes(path[0]!)) &&
     (olderMonths.length === 0 || !path.some((name) => FROM_DETAILS.includes(name)));
   const columns = columnsOf(RecordRowSchema).filter(isCompared);
@@ -128,6 +128,8 @@ interface Extent {
   /** The hours that were counted by another list than their own. */
   readonly unlistedHourCount?: number;
   readonly olderMonthCount?: number;
+  /** The hour before which a wait ends an outage, if the record has earlier ones. */
+  readonly continuedFromEpoch?: string;
 }
 
 /** What an audit did with a lot's record. */
@@ -137,7 +139,8 @@ export interface RecordResult extends Extent {
   readonly served: Extent | null;
 }
 
-export function describeExtent({ toEpoch, total, unassigned, unlisted, olderMonths }: LotRecord): Extent {
+export function describeExtent(record: LotRecord): Extent {
+  const { toEpoch, total, unassigned, unlisted, olderMonths, continuedFromEpoch = "0" } = record;
   const unlistedHourCount = unlisted?.reduce(
     (sum, one) => sum + Math.max(0, Number(one.toEpoch) + 1 - Number(one.fromEpoch)),
     0,
@@ -148,6 +151,7 @@ export function describeExtent({ toEpoch, total, unassigned, unlisted, olderMont
     ...(unassigned && { unassignedDownSec: unassigned.downSec }),
     ...(unlistedHourCount !== undefined && { unlistedHourCount }),
     ...(olderMonths && { olderMonthCount: olderMonths.length }),
+    ...(continuedFromEpoch !== "0" && { continuedFromEpoch }),
   };
 }
 
@@ -167,6 +171,8 @@ export function recordLines(result: RecordResult | null | undefined): string[] {
     served === null
       ? "it was compared with no server's record; for that, give --api a portal that has one"
       : `it was compared with the hours that the server's record has (${describe(served)})`,
+    served?.continuedFromEpoch !== undefined &&
+      `before epoch ${served.continuedFromEpoch}, the server ends an outage at a wait, as 0.10.0 did; the saved rows continue it`,
   ].filter((line) => line !== false);
 }
 

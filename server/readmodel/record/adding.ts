@@ -10,6 +10,7 @@ import { findHour, planLots, type PlannedLot } from "./plan.ts";
 import { openHourReader } from "./reading.ts";
 import {
   amendMonths,
+  findContinuedEpoch,
   limitRows,
   markFull,
   readLots,
@@ -52,7 +53,12 @@ export async function addFinalDays(store: Pick<Store, "db" | "transaction">, pla
     const planned = await view(planLots);
     await store.transaction((tx) => writeSpans(tx, planned));
     const stored = new Map((await readLots(store.db)).map((lot) => [lot.lotId, lot]));
-    return planned.map((lot) => ({ ...stored.get(lot.lotId)!, ...lot })).filter(({ lotId }) => !failed.has(lotId));
+    return planned
+      .map((lot) => {
+        const own = stored.get(lot.lotId)!;
+        return { ...own, ...lot, continuedFromEpoch: findContinuedEpoch(own.months) };
+      })
+      .filter(({ lotId }) => !failed.has(lotId));
   };
 
   /** A rollback changes the hash of a month's last hour. An event that was found late changes one of the counts. */

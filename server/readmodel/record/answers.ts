@@ -6,7 +6,7 @@ import { emptyMeter } from "../../protocol/telemetry/meter.ts";
 import { RECORD_SORTS, type LotRecord, type RecordQuery, type RecordRows } from "../../schemas/record.ts";
 import { bytes } from "../../store/queries.ts";
 import { lotAt } from "../registry/lots.ts";
-import { decodeSums, readLots, readMonthSums, type StoredLot } from "./stored.ts";
+import { decodeSums, findContinuedEpoch, readLots, readMonthSums, type StoredLot } from "./stored.ts";
 import type { GpuSums, Hours } from "./sums.ts";
 import {
   describeAbsences,
@@ -41,7 +41,12 @@ export async function readRecord(view: View, lotId: bigint): Promise<LotRecord |
   const olderMonths = Object.keys(months)
     .filter((month) => months[month]!.isDetailed !== true)
     .sort();
-  return { ...record, ...(lot?.isFull === true && { isFull: true }), ...(olderMonths.length > 0 && { olderMonths }) };
+  return {
+    ...record,
+    continuedFromEpoch: String(findContinuedEpoch(months)),
+    ...(lot?.isFull === true && { isFull: true }),
+    ...(olderMonths.length > 0 && { olderMonths }),
+  };
 }
 
 export async function readRecordRows(view: View, lotId: bigint, query: RecordQuery): Promise<RecordRows | undefined> {

@@ -22,6 +22,7 @@ export interface ListedLot extends LotHistory {
   readonly gpuCount: bigint;
   /** Its hours are read from its meter alone. */
   readonly isFull?: boolean;
+  readonly continuedFromEpoch?: number;
 }
 
 const KEPT_GPU_COUNT = 300_000;
@@ -80,13 +81,13 @@ export function openHourReader(view: InView, place: ArchivePlace, onMissing: (re
       if (hour.dataHash === null) continue; // skipped
       const report = await readReport(hour.epoch);
       const named = [];
-      for (const { lotId, gpuCount, findList } of listed) {
+      for (const { lotId, gpuCount, continuedFromEpoch, findList } of listed) {
         const id = String(lotId);
         const meter = report.meters.get(id);
         if (meter === undefined || !sums.has(lotId)) continue;
         const growth = subtractMeter(meter, prior.meters.get(id) ?? emptyMeter(gpuCount));
         const list = await findList(hour.epoch);
-        if (list !== undefined) named.push({ id, lotId, gpuCount, growth, ...list });
+        if (list !== undefined) named.push({ id, lotId, gpuCount, growth, continuedFromEpoch, ...list });
       }
       const wanted = named.filter(({ list, growth }) => list !== undefined && !isDark(growth)).map(({ id }) => id);
       const read = await readRows(hour, wanted).catch(giveUp);

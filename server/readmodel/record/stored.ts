@@ -15,11 +15,12 @@ import {
   type HostSums,
   type Hours,
   type LotSums,
+  type Outage,
   type Stay,
   type Unassigned,
   type UnlistedHours,
 } from "./sums.ts";
-import { placeGpus, rankGpu, summarise, type Summary } from "./table.ts";
+import { placeGpus, rankGpu, splitByMonth, summarise, type Summary } from "./table.ts";
 
 // The tables of the service record. One transaction changes a lot's month, its GPUs' totals and its summary.
 
@@ -36,6 +37,8 @@ export interface StoredMonth {
   readonly unlisted?: readonly UnlistedHours[];
   /** False or missing if 0.9.0 added some of its hours. That version knew no waits, former hosts or absences. */
   readonly isDetailed?: boolean;
+  /** Whether a wait continues an outage in it. A month that 0.10.0 began keeps the rule of that version. */
+  readonly isContinued?: boolean;
   /** An hour that it has, but whose files were missing when it was to be made again. */
   readonly lostEpoch?: number | undefined;
   /** The growth of the meter's `COUNTERS`. */
@@ -61,6 +64,14 @@ export interface MonthChange {
 /** Anyone who had a lot attested once can swap its list every hour, so the rows of a lot are limited. */
 export function limitRows(gpuCount: bigint): number {
   return Math.min(250_000, 1_000 + 4 * Number(gpuCount));
+}
+
+/** The hour from which a wait continues an outage: the first one after the last month that 0.10.0 began. */
+export function findContinuedEpoch(months: StoredLot["months"]): number {
+  const ends = Object.values(months)
+    .filter(({ isDetailed, isContinued }) => isDetailed === true && isContinued !== true)
+    .map(({ toEpoch }) => splitByMonth({ fromEpoch: toEpoch, toEpoch: toEpoch + 31 * 24 })[0]!.toEpoch + 1);
+  return Math.max(0, ...ends);
 }
 
 export async function readLots(db: Db, lotId?: bigint): Promise<(StoredLot & { summary: Summary | null })[]> {
@@ -116,7 +127,11 @@ export async function writeMonth(
   await claimLot(tx, lot);
 
   const { [month]: before, ...others } = lot.months;
-  const months = added === undefined ? others : { ...others, [month]: extendMonth(isAnew ? undefined : before, added) };
+  const extended = added && {
+    ...extendMonth(isAnew ? undefined : before, added),
+    isContinued: added.toEpoch >= findContinuedEpoch(lot.months),
+  };
+  const months = extended === undefined ? others : { ...others, [month]: extended };
   const isAppended = added !== undefined && !isAnew && Object.keys(others).every((other) => other < month);
   const gpus = isAppended ? await readSums(tx, "gpu_records where lot_id = $1", [lotId]) : new Map<Hex, GpuSums>();
   const readMonth = (name: string) => readSums(tx, "gpu_months where lot_id = $1 and month = $2", [lotId, name]);
@@ -220,6 +235,7 @@ type Details = [
   waitingSec: number,
   hosts: [nodeId: string, deviceIndex: number, downSec: number, outages: Outages][],
   stay: [fromEpoch: number | null, priorEpoch: number | null, toEpoch: number | null, Stay["absences"], number],
+  firstWait?: Outage,
 ];
 /** A row of 0.9.0 has no details. */
 type Encoded = [string, number, string, number, number, number[], string, string, Outages, Details?];
@@ -232,6 +248,7 @@ function encodeSums(sums: GpuSums): string {
     hosts.map((host) => [host.nodeId, host.deviceIndex, host.downSec, host.outages ?? null]),
     [stay.fromEpoch, stay.priorEpoch, stay.toEpoch, stay.absences, stay.absentHourCount],
   ];
+  if (sums.firstWait !== undefined) details[3] = sums.firstWait;
   return JSON.stringify([name, deviceIndex, nodeId, fromAt, listedAt, ...figures, details]);
 }
 
@@ -242,11 +259,8 @@ export function decodeSums(text: string): GpuSums {
   const use = { ...NO_USE, energyMJ: BigInt(energyMJ) };
   for (const [at, field] of TIMES.entries()) use[field] = times[at]!;
   const downSec = downSecOf(use);
-  const [waitingSec, hosts, [fromEpoch, priorEpoch, toEpoch, absences, absentHourCount]]: Details = details ?? [
-    0,
-    downSec === 0 ? [] : [[nodeId, deviceIndex, downSec, outages]],
-    [null, null, null, [], 0],
-  ];
+  const [waitingSec, hosts, [fromEpoch, priorEpoch, toEpoch, absences, absentHourCount], firstWait]: Details =
+    details ?? [0, downSec === 0 ? [] : [[nodeId, deviceIndex, downSec, outages]], [null, null, null, [], 0]];
   return {
     name,
     deviceIndex,
@@ -257,6 +271,7 @@ export function decodeSums(text: string): GpuSums {
     siteMJ: BigInt(siteMJ),
     outages: outages ?? undefined,
     waitingSec,
+    firstWait,
     hosts: hosts.map(decodeHost),
     stay: { fromEpoch, priorEpoch, toEpoch, absences, absentHourCount },
   };

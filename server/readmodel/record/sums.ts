@@ -57,6 +57,8 @@ export interface GpuSums {
   outages: Outages | undefined;
   /** The part of its downtime in which it was not allowed to report, for lack of an attestation. */
   waitingSec: number;
+  /** The wait with which its hours begin. It is part of an outage if the hours before these end in one. */
+  firstWait: Outage | undefined;
   hosts: readonly HostSums[];
   stay: Stay;
 }
@@ -79,6 +81,10 @@ export interface Unassigned {
 }
 
 export const NONE_UNASSIGNED: Unassigned = { owedSec: 0, availableSec: 0 };
+
+type Downtime = Pick<GpuSums, "outages" | "waitingSec" | "firstWait" | "hosts">;
+
+const NEVER_DOWN: Downtime = { outages: undefined, waitingSec: 0, firstWait: undefined, hosts: [] };
 
 export interface LotSums {
   readonly gpus: Map<Hex, GpuSums>;
@@ -112,6 +118,8 @@ export interface LotHour extends HourList {
   readonly priorEpoch: number;
   readonly growth: Meter;
   readonly rows: ReadonlyMap<string, Row> | undefined;
+  /** Before this hour a wait ends an outage, as in the months that 0.10.0 added. */
+  readonly continuedFromEpoch?: number | undefined;
 }
 
 /** The list that decides an hour: the one in force at its end. A retired lot has none, and owes no service. */
@@ -138,7 +146,7 @@ export function openSums(): LotSums {
 }
 
 export function addHour(sums: LotSums, hour: LotHour): void {
-  const { epoch, priorEpoch, growth, listedAt, list, standIn, attested } = hour;
+  const { epoch, priorEpoch, growth, listedAt, list, standIn, attested, continuedFromEpoch = 0 } = hour;
   const hours = { fromEpoch: epoch, toEpoch: epoch };
   // An earlier list stands in for a missing one, unless a GPU has reported that it lacks.
   const isListed =
@@ -158,7 +166,7 @@ export function addHour(sums: LotSums, hour: LotHour): void {
   for (const [deviceId, { name, nodeId, deviceIndex }] of list ?? []) {
     let gpu = sums.gpus.get(deviceId);
     if (gpu === undefined) {
-      const unused = { use: { ...NO_USE }, siteMJ: 0n, outages: undefined, waitingSec: 0, hosts: [], stay: openStay() };
+      const unused = { ...NEVER_DOWN, use: { ...NO_USE }, siteMJ: 0n, stay: openStay() };
       sums.gpus.set(deviceId, (gpu = { name, deviceIndex, nodeId, fromAt: listedAt, listedAt, ...unused }));
     } else {
       if (gpu.listedAt !== listedAt) Object.assign(gpu, { deviceIndex, nodeId, listedAt });
@@ -169,14 +177,17 @@ export function addHour(sums: LotSums, hour: LotHour): void {
     const row = rows.get(deviceId);
     const { use } = gpu;
     const [beforeMJ, beforeSec] = [use.energyMJ, downSecOf(use)];
-    use.owedSec += HOUR_SEC;
     if (row === undefined && attested !== undefined) {
       const seen = attested.get(deviceId);
       if (seen?.deviceIndex !== deviceIndex || seen.nodeId !== nodeId) {
-        gpu.waitingSec += HOUR_SEC;
+        const wait = { ...hours, priorEpoch, hourCount: 1, deviceIndex, hasReading: false };
+        const firstWait = epoch < continuedFromEpoch ? undefined : wait;
+        Object.assign(gpu, joinDowntime(gpu, { ...NEVER_DOWN, waitingSec: HOUR_SEC, firstWait }));
+        use.owedSec += HOUR_SEC;
         continue;
       }
     }
+    use.owedSec += HOUR_SEC;
     if (row !== undefined) addRow([use], row);
     // Hosts and cooling are known only for the lot. A GPU bears them in proportion to its own energy.
     if (growth.gpuEnergyWh > 0n)
@@ -216,12 +227,47 @@ export function addLater(gpus: Map<Hex, GpuSums>, later: ReadonlyMap<Hex, GpuSum
         fromAt: before.fromAt,
         use: addUse(before.use, next.use),
         siteMJ: before.siteMJ + next.siteMJ,
-        outages: joinOutages(before.outages, next.outages),
-        waitingSec: before.waitingSec + next.waitingSec,
-        hosts: next.hosts.reduce(addHost, before.hosts),
+        ...joinDowntime(before, next),
         stay: joinStays(before.stay, next.stay),
       });
   }
+}
+
+/**
+ * Later hours, in which a wait that follows an outage is part of that outage. Otherwise moving a dead GPU would hide it.
+ * Those hours count for the host in which it failed, because no other host was allowed to report it.
+ */
+export function continueOutage<T extends Downtime>(earlier: Downtime | undefined, later: T): T {
+  const wait = later.firstWait;
+  if (wait === undefined || earlier?.outages?.last.toEpoch !== wait.priorEpoch) return later;
+  const [outages, downSec] = [{ first: wait, longest: wait, last: wait }, wait.hourCount * HOUR_SEC];
+  const failed = earlier.hosts.filter((host) => host.outages?.last.toEpoch === wait.priorEpoch);
+  return {
+    ...later,
+    outages: joinOutages(outages, later.outages),
+    waitingSec: later.waitingSec - downSec,
+    firstWait: undefined,
+    hosts: later.hosts.reduce(
+      addHost,
+      failed.map((host): HostSums => ({ ...host, downSec, outages })),
+    ),
+  };
+}
+
+function joinDowntime(earlier: GpuSums, next: Downtime): Downtime {
+  const later = continueOutage(earlier, next);
+  return {
+    outages: joinOutages(earlier.outages, later.outages),
+    waitingSec: earlier.waitingSec + later.waitingSec,
+    firstWait: joinFirstWaits(earlier, later.firstWait),
+    hosts: later.hosts.reduce(addHost, earlier.hosts),
+  };
+}
+
+function joinFirstWaits({ use, firstWait }: GpuSums, later: Outage | undefined): Outage | undefined {
+  if (use.owedSec === 0) return later;
+  if (later === undefined || firstWait?.toEpoch !== later.priorEpoch) return firstWait;
+  return { ...firstWait, toEpoch: later.toEpoch, hourCount: firstWait.hourCount + later.hourCount };
 }
 
 function addHost(hosts: readonly HostSums[], later: HostSums): readonly HostSums[] {

@@ -13,6 +13,7 @@ import { describeHosts } from "./hosts.ts";
 import {
   NONE_UNASSIGNED,
   addUnassigned,
+  continueOutage,
   pickLonger,
   type GpuSums,
   type Hours,
@@ -157,9 +158,12 @@ export function listRows(
     ...describeFormerHosts(own, nodeId),
     ...(month === null && describeAbsences(sums.stay, gaps)),
   });
-  const parts = months.map(({ month, gpus, fromEpoch, toEpoch }) =>
-    describe(month, gpus?.get(deviceId), fromEpoch, toEpoch),
-  );
+  let earlier: GpuSums | undefined;
+  const parts = months.map(({ month, gpus, fromEpoch, toEpoch }) => {
+    const own = gpus?.get(deviceId);
+    if (own !== undefined) earlier = continueOutage(earlier, own);
+    return describe(month, own && earlier, fromEpoch, toEpoch);
+  });
   return [describe(null, sums), ...parts.filter((row) => row.service !== null || row.unknownHourCount > 0)];
 }
 

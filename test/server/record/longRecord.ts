@@ -23,6 +23,7 @@ export async function writeYearOfRecord(store: Store, lotId: bigint, gpuCount: n
       siteMJ: 2n * use.energyMJ,
       outages: undefined,
       waitingSec: 0,
+      firstWait: undefined,
       hosts: [],
       stay,
     };

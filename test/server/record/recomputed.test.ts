@@ -131,6 +131,32 @@ describe("the service record that an audit recomputes", () => {
     expect(listUnchecked({}, { olderMonthCount: 1 })).to.contain("months of version 0.9.0");
   });
 
+  it("continues an outage through a wait, but for the comparison only from the hour that the server names", async () => {
+    // The first GPU dies in hour 5, and the lot has no attestation in hours 7 to 9.
+    const lives = LIVES.with(0, pad("wwwww-----", "w")).with(2, pad("   wwww---", "w"));
+    const attest = (blockAt: number, expiresAt: bigint) => emit("Attested", blockAt, { level: 1n, expiresAt });
+    const events = [
+      ...EVENTS.slice(0, -1),
+      attest(3_600, 1_000_000n),
+      EVENTS.at(-1)!,
+      attest(14_400, 27_000n),
+      attest(37_000, 1_000_000n),
+    ];
+    const describeFirst = ({ rows: [row] }: Table) => [row!.waitingSec, row!.service!.longestOutage!.hourCount];
+    const [continued, ended] = [
+      [undefined, 5],
+      ["10800", 2],
+    ];
+    for (const [stated, expected] of [
+      [{ continuedFromEpoch: "0" }, continued],
+      [{ continuedFromEpoch: "744" }, ended],
+      [{}, ended],
+    ] as const) {
+      const audit = await recompute({ lives, events, served: { toEpoch: "23", ...stated } });
+      expect([audit.tabulateWhole(), audit.tabulateAsServed()].map(describeFirst)).to.deep.equal([continued, expected]);
+    }
+  });
+
   describe("of a replacement that never reports", () => {
     const lives = LIVES.with(2, pad("   ", "-"));
     const attest = (blockAt: number) => emit("Attested", blockAt, { level: 1n, expiresAt: 1_000_000n });

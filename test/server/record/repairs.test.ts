@@ -45,11 +45,11 @@ describe("the service record of a lot whose list changes", () => {
       await told.attest();
       await finish();
       const { hosts, hostCount, total } = await told.readRecord();
-      expect([hostCount, countHours(total.service!.downSec), countHours(total.waitingSec)]).to.deep.equal([2, 14, 4]);
-      expect(hosts[0]).to.include({ nodeId: "1", downSec: "36000", longestOutageHourCount: 5, isDownTogether: true });
+      expect([hostCount, countHours(total.service!.downSec), countHours(total.waitingSec)]).to.deep.equal([2, 14, 0]);
+      expect(hosts[0]).to.include({ nodeId: "1", downSec: "50400", longestOutageHourCount: 7, isDownTogether: true });
       expect(hosts[0]!.gpus.map(({ movedToNodeId }) => movedToNodeId)).to.deep.equal(["3", "3"]);
       expect(hosts[1]).to.include({ nodeId: "3", downSec: "0", longestOutageHourCount: 0, isDownTogether: false });
-      expect(await told.readGpu(1)).to.deep.include({ nodeId: "3", formerHosts: [{ nodeId: "1", downSec: "18000" }] });
+      expect(await told.readGpu(1)).to.deep.include({ nodeId: "3", formerHosts: [{ nodeId: "1", downSec: "25200" }] });
     });
 
     it("and does not say that all its GPUs were down if the sound ones have moved too", async () => {
@@ -88,6 +88,57 @@ describe("the service record of a lot whose list changes", () => {
         [3, 1],
         [3],
       ]);
+    });
+  });
+
+  describe("continues the outage of a dead GPU that is moved", () => {
+    const listMonths = async () =>
+      (await told.readPage(1n, 1)).items.map(({ service, waitingSec }) =>
+        [countHours(service!.downSec), countHours(waitingSec), service!.longestOutage?.hourCount ?? 0].join(" "),
+      );
+    beforeEach(async () => {
+      await told.regroup([1, 2, 3]);
+      await told.report(19);
+      await told.report(3, silence(1));
+      await told.swap([[1, 2], [2, 2], 3]);
+      await told.report(40, silence(1, 2));
+    });
+
+    it("into the next month and across days that are added one by one, but not that of a sound one", async () => {
+      for (let day = 0; day < 2; day++) {
+        await told.add();
+        await told.report(24, silence(1, 2));
+      }
+      await told.attest();
+      await finish();
+      expect(await listDowntime()).to.deep.equal(["1: 91 0 91", "2: 88 88 0", "3: 0 0 0"]);
+      expect(await listMonths()).to.deep.equal(["91 0 91", "5 0 5", "86 0 86"]);
+      expect(await listHosts()).to.deep.equal(["1: 91", "2: 0"]);
+      expect((await told.readRecord()).continuedFromEpoch).to.equal("0");
+    });
+
+    it("only after the last month that 0.10.0 began, which keeps its rule for further days", async () => {
+      await told.attest();
+      await finish();
+      const restore = "update lot_records set months = replace(months::text, ',\"isContinued\":true', '')";
+      await told.store.db.query(restore);
+      const dieAndMove = async (nodeId: number) => {
+        await told.report(1, silence(3));
+        await told.swap([
+          [1, 2],
+          [2, 2],
+          [3, nodeId],
+        ]);
+        await told.report(4, silence(3));
+        await told.attest();
+        await finish();
+      };
+      await dieAndMove(2);
+      expect(await listDowntime()).to.include("3: 5 4 1");
+      await told.report(27 * 24);
+      await dieAndMove(3);
+      expect(await listDowntime()).to.include("3: 10 4 5");
+      expect((await told.readRecord()).continuedFromEpoch).to.equal(String(at("03-01") / HOUR_SEC));
     });
   });
 
@@ -177,7 +228,7 @@ describe("the service record of a lot whose list changes", () => {
       await told.tell("registry", "DuplicateProven", { lotId: "1" });
       await told.report(3, () => null);
       await finish();
-      expect(await listDowntime()).to.deep.equal(["1: 9 4 3", "2: 9 4 3", "3: 9 6 3"]);
+      expect(await listDowntime()).to.deep.equal(["1: 9 1 5", "2: 9 1 5", "3: 9 6 3"]);
     });
   });
 

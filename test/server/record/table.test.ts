@@ -52,12 +52,33 @@ describe("a GPU's row of the service record", () => {
     ["none in hours with some service", "whc", null],
     ["the longest", "dwdd-wd", { fromEpoch: "2", hourCount: 3, deviceIndex: 0, hasReading: true }],
     ["the earlier of two equal ones", "w-dwdd", { fromEpoch: "1", hourCount: 2, deviceIndex: 0, hasReading: false }],
+    [
+      "one that goes on while a dead GPU awaits an auditor",
+      "wd~~-w",
+      { fromEpoch: "1", hourCount: 4, deviceIndex: 0, hasReading: true },
+    ],
+    [
+      "no wait of a GPU that worked before it",
+      "dw~~~",
+      { fromEpoch: "0", hourCount: 1, deviceIndex: 0, hasReading: true },
+    ],
     ["none across an unknown hour", "d?dd", { fromEpoch: "2", hourCount: 2, deviceIndex: 0, hasReading: true }],
   ] as const)
     it(`names as its outage ${title}`, () => expect(readRow(life).service!.longestOutage).to.deep.equal(expected));
 
   it("is the same wherever its hours are split", () => {
-    const lives = ["ddwdddwd", "wdwdd-dw", "ddddd   ", "     dwd", "dwwwwddd", "d  d-h w", "d~~dw~dd"];
+    const lives = [
+      "ddwdddwd",
+      "wdwdd-dw",
+      "ddddd   ",
+      "     dwd",
+      "dwwwwddd",
+      "d  d-h w",
+      "d~~dw~dd",
+      "~~wd~~~~",
+      "d?~~d ~~",
+      "d~~~~~dw",
+    ];
     for (let first = 1; first < 7; first++)
       for (let second = first + 1; second < 8; second++) {
         const [{ gpus }, later] = [addUp(lives, 0, first - 1), addUp(lives, first, second - 1).gpus];
@@ -80,8 +101,8 @@ describe("a GPU's row of the service record", () => {
     ]);
   });
 
-  it("has a wait as downtime that ends an outage, also if it is sealed", () => {
-    const row = readRow("s-~~--");
+  it("has a wait as downtime that is no outage, also if it is sealed", () => {
+    const row = readRow("-s~~--");
     expect(row).to.include({ waitingSec: "7200", isSealed: true, load: null });
     expect([row.service!.downSec, row.service!.longestOutage!.hourCount]).to.deep.equal(["18000", 2]);
   });

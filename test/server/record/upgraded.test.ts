@@ -44,7 +44,11 @@ describe("a service record that 0.9.0 stored", () => {
 
   it("is served with every hour at once, and passes an audit of the figures that it has", async () => {
     const served = await readTable();
-    expect(served.record).to.deep.equal({ ...RELEASED.record, olderMonths: ["2026-01", "2026-02"] });
+    expect(served.record).to.deep.equal({
+      ...RELEASED.record,
+      continuedFromEpoch: "0",
+      olderMonths: ["2026-01", "2026-02"],
+    });
     expect(served.rows).to.deep.equal(RELEASED.rows);
 
     const detailed = served.rows.map((row) => ({ ...row, waitingSec: "3600" }));
@@ -67,7 +71,7 @@ describe("a service record that 0.9.0 stored", () => {
     const remade = await readTable();
     expect(remade.record).to.deep.include({ gaps: [], isSameAsMeter: true }).and.not.have.property("olderMonths");
     expect(remade.record.hosts.map(({ nodeId, downSec }) => `${nodeId}: ${Number(downSec) / 3600}`)).to.deep.equal([
-      "1: 14",
+      "1: 18",
       "3: 8",
     ]);
     const listJanuary = (rows: RecordRow[]) =>
