@@ -165,12 +165,12 @@ groups:
         expr: delta(rackbond_agent_rejected_readings[2h]) > 0 or delta(rackbond_gateway_rejected_readings[2h]) > 0
         labels: { severity: critical }
         annotations: { summary: "Oracles refuse the readings of {{ $labels.instance }}. Its log has the reason." }
-      - alert: RackbondPodsNotCounted
+      - alert: RackbondPodsInDoubt
         expr: rackbond_gateway_hosts_without_up > 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          { summary: "{{ $labels.instance }} gets no up series, so pods earn no rent. Keep up in remote write." }
+          { summary: "{{ $labels.instance }} gets no up series, so it bills the wrong hours. Let Prometheus keep up." }
       - alert: RackbondClockOff
         expr: abs(rackbond_agent_oracle_clock_skew_seconds) > 60
         for: 15m

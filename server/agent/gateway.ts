@@ -9,6 +9,7 @@ import { takeLock } from "../base/lock.ts";
 import { makeToken } from "../base/tokens.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { someOf } from "../protocol/files/records.ts";
+import { WITHOUT_UP } from "../protocol/telemetry/ownPods.ts";
 import { epochStartAt } from "../protocol/units.ts";
 import { startGatewayMetrics } from "./gatewayMetrics.ts";
 import { startAgentHost, type HostedNode } from "./host.ts";
@@ -64,6 +65,7 @@ export interface GatewayClock {
 
 const SYSTEM_CLOCK: GatewayClock = { nowMs: () => Date.now(), tickMs: 500 };
 const BATCH_COUNT = 500;
+const SAVE_MS = 60_000;
 const MAX_DELAY_SEC = 72 * 3600;
 
 /** The token in the gateway's folder, which the first start makes. */
@@ -124,11 +126,19 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
         ),
       ),
     );
-    const targets = openTargets();
+    const targets = openTargets(join(folder, "targets.json"));
+    closing.add(() => targets.save());
+    const dedicated = new Set(
+      nodes.flatMap(({ hostname, allocation }) => (allocation === "dedicated" ? hostname : [])),
+    );
+    const hostsWithoutUp = () =>
+      (prometheus ?? targets).hostsWithoutUp().filter((hostname) => !dedicated.has(hostname));
     const fault = () => {
-      const hostnames = targets.hostsWithoutUp();
+      const hostnames = hostsWithoutUp();
       if (hostnames.length === 0) return undefined;
-      return `Prometheus writes no \`up\` for ${someOf(hostnames)}, so only exported_pod and jobs allocate their GPUs; keep \`up\` in write_relabel_configs`;
+      return isPulling
+        ? `on ${someOf(hostnames)}, ${WITHOUT_UP}; let the store keep \`up\``
+        : `Prometheus writes no \`up\` for ${someOf(hostnames)}, so only exported_pod and jobs allocate their GPUs; keep \`up\` in write_relabel_configs`;
     };
     const logLasting = startLastingLog(log);
     let readingCount = 0;
@@ -158,7 +168,7 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
       metrics: startGatewayMetrics(async () => ({
         counts: receiver.counts(),
         unknownHostCount: receiver.unknownHostCount(),
-        withoutUpCount: targets.hostsWithoutUp().length,
+        withoutUpCount: hostsWithoutUp().length,
         readingCount,
         journal: { ...agent.status(), byteCount: shownJournalBytes(agent.status().byteCount, nodes) },
         rejectedCount: sender.rejectedCount(),
@@ -169,7 +179,6 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
 
     const closeWritten = async () => {
       late.flush(clock.nowMs());
-      logLasting(fault(), clock.nowMs());
       const due = hours.due(clock.nowMs());
       if (due.size === 0) return 0;
       const readings = await agent.closeHosts(due);
@@ -177,10 +186,15 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
       return readings.length;
     };
     const closeHours = isPulling ? startPulledHours({ prometheus, agent, nodes, log, ...times }) : closeWritten;
+    let saveMs = 0;
     const closeDue = async () => {
       const count = await closeHours(clock.nowMs());
       readingCount += count;
       if (count > 0) sender.wake();
+      logLasting(fault(), clock.nowMs());
+      if (clock.nowMs() < saveMs) return;
+      saveMs = clock.nowMs() + SAVE_MS;
+      targets.save();
     };
     const stopping = new AbortController();
     const running = (async () => {

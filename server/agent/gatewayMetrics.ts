@@ -32,7 +32,7 @@ export function startGatewayMetrics(measure: () => Promise<GatewayFigures>): () 
 
   const samples = counter("samples_total", "samples received, by what became of them", "result");
   const unknownHosts = gauge("unknown_hosts", "hosts in samples that are not in the settings file");
-  const withoutUp = gauge("hosts_without_up", "hosts whose pods do not count, because their `up` is not written");
+  const withoutUp = gauge("hosts_without_up", "hosts whose rows name pods, but whose exporter has no `up`");
   const requests = counter("requests_total", "messages received");
   const refused = counter("refused_requests_total", "messages of which nothing was accepted");
   const partial = counter("partial_writes_total", "messages that were accepted in part");

@@ -128,7 +128,8 @@ export function openHours({ hostnames, before, startMs, closeDelaySec, maxDelayS
           newestMilliSec > epochEndAt(over) * MILLI && (due.get(hostname) === over || !hours.has(over)),
       );
       const isUp = nowMs >= dueMs(over) && (lastClose.over !== over || nowMs >= lastClose.atMs + SETTLE_MS);
-      return isWhole || isUp ? due : new Map();
+      const isLast = nowMs >= lastMs(over) && lastClose.atMs < lastMs(over);
+      return isWhole || isUp || isLast ? due : new Map();
     },
 
     closed(epochs, nowMs) {

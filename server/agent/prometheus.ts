@@ -3,8 +3,8 @@ import { utcText } from "../protocol/calendar.ts";
 import { someOf } from "../protocol/files/records.ts";
 import { notWholeGpu } from "../protocol/hardware/modelNames.ts";
 import { DAY_SEC, HOUR_SEC } from "../protocol/seconds.ts";
-import { NAME_LABELS, PODS, TARGET, listIdLabels } from "../protocol/telemetry/gpuLabels.ts";
-import { ownPodLabels, podKeysOf } from "../protocol/telemetry/ownPods.ts";
+import { NAME_LABELS, listIdLabels } from "../protocol/telemetry/gpuLabels.ts";
+import { UP_LABELS, indexUps, lacksUp, namesPod, type Ups } from "../protocol/telemetry/ownPods.ts";
 import {
   COUNTED_METRICS,
   COUNTED_NAMES,
@@ -134,6 +134,8 @@ export interface Prometheus {
    * the one before, and since its end there is neither a sample of any of their GPUs nor their exporter's `up`.
    */
   lateHosts(epoch: bigint, hosts: readonly PulledHost[], nowSec: number): Promise<Map<string, string>>;
+  /** The hosts whose last pulled hour named pods, while the server had no `up` of their exporter. */
+  hostsWithoutUp(): string[];
   /** The start of the first whole hour between two times at whose end a GPU was scraped. */
   oldestAt(fromSec: number, toSec: number): Promise<number | undefined>;
 }
@@ -264,19 +266,26 @@ export function openPrometheus(access: PrometheusAccess): Prometheus {
     return all;
   };
 
-  /** Takes the pods of their own scrape targets out of an hour's series. The server is asked when the first pod shows. */
+  const withoutUp = new Set<string>();
+
+  /** Takes the pods of their own scrape targets out of a host's series. The server is asked when the first pod shows. */
   const ownPodsIn = (range: string, when: QueryTime) => {
-    let upKeys: Set<string> | undefined;
-    const podsOf = ({ metric }: Row) => podKeysOf((label) => metric[label]).map(({ key }) => key);
-    return async (rows: readonly Row[]): Promise<readonly Row[]> => {
-      if (rows.every((row) => podsOf(row).length === 0)) return rows;
-      const labels = [...TARGET, ...PODS.flat()].join();
-      upKeys ??= new Set((await query(`group by (${labels}) (last_over_time(up${range}))`, when)).flatMap(podsOf));
-      return rows.map((row) => {
-        const own = ownPodLabels((label) => row.metric[label], upKeys!);
+    let ups: Ups | undefined;
+    const labelsOf = ({ metric }: Row) => new Map(Object.entries(metric));
+    return async (hostname: string, gpus: Map<string, Row[]>) => {
+      const all = [...gpus.values()].flat().map(labelsOf);
+      withoutUp.delete(hostname);
+      if (!all.some(namesPod)) return gpus;
+      ups ??= indexUps(
+        (await query(`group by (${UP_LABELS.join()}) (last_over_time(up${range}))`, when)).map(labelsOf),
+      );
+      if (lacksUp(all, ups)) withoutUp.add(hostname);
+      const withoutOwn = (row: Row) => {
+        const own = ups!.ownLabels(labelsOf(row));
         const kept = Object.entries(row.metric).filter(([label]) => !own.includes(label));
         return { ...row, metric: Object.fromEntries(kept) };
-      });
+      };
+      return new Map([...gpus].map(([name, rows]) => [name, rows.map(withoutOwn)]));
     };
   };
 
@@ -297,12 +306,12 @@ export function openPrometheus(access: PrometheusAccess): Prometheus {
       for (const { gpu, rows } of batch) {
         const { hostname, name } = gpu;
         const own = begun.get(hostname) ?? new Map<string, Row[]>();
-        begun.set(hostname, own.set(name, [...(own.get(name) ?? []), ...(await withoutOwnPods(rows))]));
+        begun.set(hostname, own.set(name, [...(own.get(name) ?? []), ...rows]));
         awaited.get(hostname)!.pop();
         if (awaited.get(hostname)!.length > 0) continue;
         begun.delete(hostname);
         const scrapes = new Map<number, Moment[1]>();
-        for (const series of own.values()) {
+        for (const series of (await withoutOwnPods(hostname, own)).values()) {
           for (const [atMs, rows] of thinned(mergedMoments(series), endSec * 1000))
             scrapes.set(atMs, scrapes.get(atMs)?.concat(rows) ?? rows);
         }
@@ -355,6 +364,7 @@ export function openPrometheus(access: PrometheusAccess): Prometheus {
   return {
     lateHosts,
     inquire,
+    hostsWithoutUp: () => [...withoutUp],
 
     async check() {
       await query("vector(1)", { time: Math.floor(Date.now() / 1000) });

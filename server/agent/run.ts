@@ -9,7 +9,8 @@ import type { Hex } from "../protocol/bytes.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { opened } from "../protocol/sealed/seal.ts";
 import { parseSent, readingJson } from "../protocol/telemetry/reading.ts";
-import { readScrape } from "../protocol/telemetry/scrape.ts";
+import { WITHOUT_UP, scrapeLacksUp } from "../protocol/telemetry/ownPods.ts";
+import { readUsedSeries, scrapeOf } from "../protocol/telemetry/scrape.ts";
 import { MILLI, epochEndAt } from "../protocol/units.ts";
 import { watchBoards, type BoardWatch } from "./boardWatch.ts";
 import { designPowerOf } from "./check.ts";
@@ -200,6 +201,7 @@ function startScraper(
   const { maxGapSec } = node;
   const readWall = wall && openWall(wall, { timeoutMs, maxGapSec, nowMs: () => clock.knownMs() });
   let lastTakenMs = 0;
+  let lackedUp = false;
   let newestMs = Number(host.newestOf(hostname));
   let fault: string | undefined;
 
@@ -234,7 +236,11 @@ function startScraper(
       const text = results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : [])).join("\n");
       const wallEnergyMJ = wallResult.status === "fulfilled" ? wallResult.value : undefined;
       try {
-        const read = readScrape(text);
+        const series = readUsedSeries(text);
+        const read = scrapeOf(series);
+        const lacksUp = node.allocation !== "dedicated" && scrapeLacksUp(series);
+        if (lacksUp && !lackedUp) log(`${WITHOUT_UP}; let the collector pass on \`up\`, or read the exporter directly`);
+        lackedUp = lacksUp;
         await host.take(hostname, BigInt(atMs), text, wallEnergyMJ);
         metrics.dropped(read.drops);
         watches.boards.see(read, atMs);

@@ -8,6 +8,7 @@ import { HOUR_SEC } from "../protocol/seconds.ts";
 import { availabilityBpsOf } from "../protocol/telemetry/availability.ts";
 import { gpuTimeOf, type GpuTime } from "../protocol/telemetry/gpuTime.ts";
 import { FLAG_SM_UNKNOWN } from "../protocol/telemetry/reading.ts";
+import { WITHOUT_UP } from "../protocol/telemetry/ownPods.ts";
 import { epochStartAt } from "../protocol/units.ts";
 import { percentDownText } from "../wording/ratios.ts";
 import { hostsAt, type Declarations } from "./declarations.ts";
@@ -56,7 +57,7 @@ export function expectedOf(
 
 /** Measures the last whole hour as the monitor would, and explains by host what falls short. It signs nothing. */
 export async function dryRunLines(
-  prometheus: Store,
+  prometheus: Store & Pick<Prometheus, "hostsWithoutUp">,
   settings: Pick<Measuring, "allocation" | "maxGapSec">,
   found: readonly FoundGpu[],
   expected: Expected,
@@ -118,6 +119,8 @@ export async function dryRunLines(
       ),
       "  Let the exporter name pods or jobs. If one lessee has the whole host, give --allocation dedicated. Availability and value do not depend on allocation.",
     );
+  const withoutUp = settings.allocation === "dedicated" ? [] : prometheus.hostsWithoutUp();
+  if (withoutUp.length > 0) lines.push(`  On ${hostsText(withoutUp)}, ${WITHOUT_UP}. Let the store keep \`up\`.`);
   if (gapped.length > 0)
     lines.push(
       `  Gaps of over ${settings.maxGapSec} seconds between scrapes count as downtime: ${hostsText(gapped)}. If these hosts were running, scrape each exporter directly instead of through a Service or load balancer, or raise --max-gap-sec.`,

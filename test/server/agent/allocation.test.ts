@@ -96,8 +96,8 @@ describe("the rule for allocation", () => {
     signedBy(vendor, (agent) => Promise.all(TIMES_MS.map((atMs) => agent.take("gpu-a", BigInt(atMs), text))));
 
   /** Writes an hour to a gateway. The texts are the messages of each scrape. */
-  async function writtenToGateway(vendor: Vendor, texts: readonly string[]) {
-    const [own, lines] = [mkdtempSync(join(folder, "g")), [] as string[]];
+  async function writtenToGateway(vendor: Vendor, texts: readonly string[], own = mkdtempSync(join(folder, "g"))) {
+    const lines: string[] = [];
     let nowMs = TIMES_MS[0]!;
     const gateway = await runGateway(
       {
@@ -252,6 +252,31 @@ describe("the rule for allocation", () => {
         it("holds for remote write if a pod's own labels name another target", async () => {
           const text = textOf(isKept, { job: "finetune", instance: "first" });
           expect((await writtenToGateway(vendor, [text])).allocated).to.deep.equal(ALLOCATED_SECS);
+        });
+
+        it("holds for a backlog that comes after a restart, and before its `up`", async () => {
+          const own = mkdtempSync(join(folder, "g"));
+          await writtenToGateway(vendor, [textOf(isKept)], own);
+          for (const name of ["spool", "journal"]) rmSync(join(own, name), { recursive: true });
+          expect((await writtenToGateway(vendor, [textOf(gpus)], own)).allocated).to.deep.equal(ALLOCATED_SECS);
+        });
+
+        it("names the host whose store has no `up`", async () => {
+          const server = await startMetricsServer("prometheus");
+          try {
+            const prometheus = openPrometheus({ url: server.url });
+            const hosts = [{ hostname: "gpu-a", uuids: [...nodeOf(vendor).deviceIndex.keys()] }];
+            for (const [text, named] of [
+              [textOf(gpus), ["gpu-a"]],
+              [textOf(ups), []],
+            ] as const) {
+              await server.write(TIMES_MS.slice(-9).map((atMs) => ({ atMilliSec: atMs, text })));
+              await prometheus.pull(EPOCH, hosts, () => Promise.resolve());
+              expect(prometheus.hostsWithoutUp()).to.deep.equal(named);
+            }
+          } finally {
+            await server.stop();
+          }
         });
 
         it("counts only exported_pod while remote write has no `up`, and says so", async () => {

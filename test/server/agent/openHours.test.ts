@@ -55,6 +55,14 @@ describe("open hours of a gateway", () => {
     expect(due(hours, at(67, 25))).to.deep.equal({ b: 0 });
   });
 
+  it("are closed in time although another late host has just been closed", () => {
+    const hours = open();
+    for (const host of ["a", "b"]) send(hours, host, at(50));
+    send(hours, "a", at(60, 5), at(68, 20));
+    hours.closed(hours.due(at(68, 45)), at(68, 45));
+    expect(due(hours, at(69))).to.deep.equal({ b: 0 });
+  });
+
   it("are closed one after the other while Prometheus sends what it has kept, and other hosts do not wait", () => {
     const hours = open();
     for (let minute = 0; minute < 184; minute++) {

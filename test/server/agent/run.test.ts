@@ -87,6 +87,15 @@ describe("running agent", () => {
     for (const close of closing.splice(0).reverse()) await close();
   });
 
+  it("says once that its collector names pods without `up`", async () => {
+    const clock = clockAt(AT * 1000);
+    const exporter = await exporterAt(clock, (atMs) => exporterText(atMs).replaceAll("{", '{job="gpus",instance="a",'));
+    const oracle = await oracleAt(clock);
+    const { lines } = await run({ exporters: [exporter.url], oracles: [oracle.url] }, clock);
+    await until(() => oracle.taken.size > 0, "a reading");
+    expect(lines.filter((line) => line.includes("without the metric `up`"))).to.have.length(1);
+  });
+
   it("delivers every epoch once, signed once and with the counters' energies, whenever it is killed", async function () {
     const folder = newFolder();
     const clockFile = join(newFolder(), "clock");

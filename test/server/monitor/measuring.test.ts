@@ -245,8 +245,14 @@ describe("an old hour that the store refuses", () => {
 
 describe("the dry run of monitor init", () => {
   const found = [0, 1].map((index) => ({ uuid: uuidOf(index), hostname: `host-${index}`, model: "H100" }));
-  const textOf = async (store: ReturnType<typeof storeOf>) =>
-    (await dryRunLines(store, RULES, found, { hosts: [], strays: [] }, EPOCH)).join("\n");
+  const textOf = async (store: ReturnType<typeof storeOf>, withoutUp: string[] = []) =>
+    (
+      await dryRunLines({ ...store, hostsWithoutUp: () => withoutUp }, RULES, found, { hosts: [], strays: [] }, EPOCH)
+    ).join("\n");
+
+  it("names a host whose pods may be the exporter's", async () => {
+    expect(await textOf(storeOf([sound, sound]), ["host-1"])).to.contain("On host-1, pods are named without");
+  });
 
   it("gives a sound fleet one line", async () => {
     expect(await textOf(storeOf([sound, sound]))).to.match(/^Availability .*: 100\.00 %\.$/);

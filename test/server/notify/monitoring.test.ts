@@ -55,7 +55,7 @@ const CASES = {
   RackbondScrapesFailing: ["rackbond_agent_last_scrape_timestamp_seconds", "0+60x180", "0x180"],
   RackbondReadingsStuck: ["rackbond_agent_unsent_readings", "0x170 1x10", "1x180"],
   RackbondReadingsRefused: ["rackbond_gateway_rejected_readings", "3x180", "3x150 4x30"],
-  RackbondPodsNotCounted: ["rackbond_gateway_hosts_without_up", "0x177 1x3", "1x180"],
+  RackbondPodsInDoubt: ["rackbond_gateway_hosts_without_up", "0x177 1x3", "1x180"],
   RackbondClockOff: ["rackbond_agent_oracle_clock_skew_seconds", "2x180", "-90x180"],
 } as const;
 
