@@ -232,8 +232,7 @@ export const RecordSchema = Type.Object(
     continuedFromEpoch: Type.Optional(
       Type.String({
         ...U64,
-        description:
-          "the hour from which a wait continues an outage; before it, or without it, a wait ends one, as in 0.10.0",
+        description: "the hour from which a wait continues an outage; before it a wait ends one, as in 0.10.0",
       }),
     ),
     olderMonths: Type.Optional(

@@ -57,7 +57,7 @@ export function startRecomputing({ lotId, events, files, finalEpoch, served }: R
   }));
   const pendingGaps = servedGaps.filter((_, at) => served!.gaps[at]!.isPending);
   const servedEpoch = Math.min(lastEpoch, Number(served?.toEpoch ?? -1));
-  const continuedFromEpoch = Number(served?.continuedFromEpoch ?? Infinity);
+  const continuedFromEpoch = Number(served?.continuedFromEpoch ?? 0);
   /** By month: all hours, and those that the server says it knows. */
   const [whole, asServed] = [new Map<string, LotSums>(), new Map<string, LotSums>()];
   let prior = { epoch: 0, meter: emptyMeter(0n) };

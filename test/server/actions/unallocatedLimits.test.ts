@@ -61,6 +61,5 @@ describe("an hourly lease of a lot that is active but never allocated", () => {
     Object.assign(answers, { "leases.lease": { terms, status: { periodCount: 12n, endAt: 0n } } });
     return outlineOf(await renewLease.plan(context, { lease: 7n }));
   });
-  renewal("is not renewed", {}, "renew(7), stops: unallocated, asks");
-  renewal("is renewed once it is allocated", report([20, 22]), "renew(7), asks");
+  renewal("is renewed, because the operator could else end the lessee's option", {}, "renew(7), asks");
 });

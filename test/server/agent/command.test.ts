@@ -88,8 +88,9 @@ describe("rackbond agent", () => {
     expect(first.transcript()).to.match(/names no unit.*--wall-unit/);
     expect([first.child.exitCode, existsSync(env.RACKBOND_AGENT_DATA)]).to.deep.equal([2, false]);
     for (const flags of [["--wall-unit", "J"], []]) {
-      const { ready, stop } = start(bare, "--allow-private", "yes", ...flags);
+      const { ready, stop, transcript } = start(bare, "--allow-private", "yes", ...flags);
       await ready(/served at (\S+)\/metrics/);
+      expect(transcript().includes("counts as joules")).to.equal(flags.length === 0);
       await stop();
     }
   });

@@ -150,7 +150,7 @@ describe("the service record that an audit recomputes", () => {
     for (const [stated, expected] of [
       [{ continuedFromEpoch: "0" }, continued],
       [{ continuedFromEpoch: "744" }, ended],
-      [{}, ended],
+      [{}, continued],
     ] as const) {
       const audit = await recompute({ lives, events, served: { toEpoch: "23", ...stated } });
       expect([audit.tabulateWhole(), audit.tabulateAsServed()].map(describeFirst)).to.deep.equal([continued, expected]);
