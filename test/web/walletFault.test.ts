@@ -50,7 +50,8 @@ describe("portal: why a wallet does not send", () => {
       [4100, "The requested account and/or method has not been authorized by the user.", "Wallet_Locked"],
       [4200, "The wallet does not support eth_sendTransaction", "Wallet_Unable"],
       [-32601, "the method eth_sendTransaction does not exist/is not available", "Wallet_Unable"],
-      [4900, "The provider is disconnected from all chains.", "Wallet_Offline"],
+      [-32602, "Invalid transaction params: chainId does not match", "Wallet_Failed"],
+      [-32000, "transaction underpriced", "Wallet_Failed"],
       [-32002, "Request of type 'eth_sendTransaction' already pending for origin.", "Wallet_Busy"],
       [-32000, "insufficient funds for gas * price + value: balance 0, tx cost 1", "Wallet_NoGas"],
     ] as const)
@@ -61,6 +62,26 @@ describe("portal: why a wallet does not send", () => {
     expect(await faultOf({ eth_sendTransaction: refusing(-32002, "request timed out") })).to.equal(
       "Wallet_Unconfirmed",
     );
+  });
+
+  for (const [code, message] of [
+    [-32_000, "already known"],
+    [-32_000, "nonce too low"],
+    [undefined, "Failed to fetch"],
+    [-32_603, "HTTP request failed."],
+    ["ECONNRESET", "socket hang up"],
+    [-32_002, "RPC endpoint returned HTTP server error."],
+    [4900, "The provider is disconnected from all chains."],
+  ] as const)
+    it(`says that a transaction may take effect after "${message}"`, async () => {
+      const eth_sendTransaction = () => Promise.reject(Object.assign(new Error(message), { code }));
+      expect(await faultOf({ eth_sendTransaction }), "a key").to.equal("Wallet_Unconfirmed");
+      const eth_getCode = () => Promise.resolve("0x6080");
+      expect(await faultOf({ eth_sendTransaction, eth_getCode }), "a contract").to.equal("Wallet_Unconfirmed");
+    });
+
+  it("says that the wallet is offline if that shows before it is asked to send", async () => {
+    expect(await faultOf({ eth_getTransactionCount: refusing(4900, "Disconnected") })).to.equal("Wallet_Offline");
   });
 
   it("notices a locked wallet before it sends", async () => {

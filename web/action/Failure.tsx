@@ -7,6 +7,7 @@ import { dialogWords } from "./dialogWords.ts";
 import { useExplanation } from "./explanation.ts";
 import { useRefusalSentence } from "./refusal.ts";
 import { slowWords } from "./slowWords.ts";
+import { isUnsettled } from "./unsettled.ts";
 
 /** Why an action failed and what to do about it, or the contract's own error with its numbers. */
 export function Failure({ failure, isAfterSteps = false }: { failure: FailedAction; isAfterSteps?: boolean }) {
@@ -22,13 +23,10 @@ export function Failure({ failure, isAfterSteps = false }: { failure: FailedActi
   const told = useRefusalSentence(failure);
   const explanation = useExplanation((sentence ?? told) === undefined ? failure : undefined);
   const facts = told === undefined ? Object.entries(failure.facts) : [];
-  const isOpen = ["Transaction_Pending", "Transaction_Unseen", "Batch_Unknown", "Wallet_Unconfirmed"].includes(
-    failure.code,
-  );
   return (
     <Alert
       color="red"
-      title={isOpen ? words.outcomeUnknown : isAfterSteps ? words.stepFailed : words.actionFailed}
+      title={isUnsettled(failure) ? words.outcomeUnknown : isAfterSteps ? words.stepFailed : words.actionFailed}
       role="alert"
     >
       {sentence ?? (

@@ -7,6 +7,7 @@ import { Failure } from "./Failure.tsx";
 import { removalOf } from "./grants.ts";
 import { useLabels } from "./labels.ts";
 import { Steps } from "./Steps.tsx";
+import { isUnsettled } from "./unsettled.ts";
 import type { Stage } from "./useAction.ts";
 
 interface HaltedProps {
@@ -19,7 +20,7 @@ interface HaltedProps {
 }
 
 /** These failures say nothing against the step, so the same call can be sent. After others the chain is asked anew. */
-const PASSING = /^(Wallet_(?!Failed)|Account_Changed|Transaction_Cancelled|Batch_Refused)/;
+const PASSING = /^(Wallet_(?!Failed|Unconfirmed)|Account_Changed|Transaction_Cancelled|Batch_Refused)/;
 
 /** An action that stopped before its end: what was sent, what that leaves behind, and the ways on. */
 export function Halted({ stage, onContinue, onPreview, onUndo, onClose }: HaltedProps) {
@@ -31,13 +32,16 @@ export function Halted({ stage, onContinue, onPreview, onUndo, onClose }: Halted
   const { steps, doneCount, open } = of.run;
   const place = doneCount + 1;
   const isRejected = failure.code === "Wallet_Declined";
+  const isUnknown = open !== undefined || isUnsettled(failure);
+  // Without a transaction to look for, every way on would send the call again.
+  const canOnlyClose = isUnknown && open === undefined;
   const canContinue = of.deferral === undefined && (PASSING.test(failure.code) || prompt?.asks === "nothing");
   const { leaves, undo } = steps[doneCount - 1] ?? {};
   const isOnlyAllowed = doneCount > 0 && steps.slice(0, doneCount).every((_, at) => of.grants[at] !== undefined);
   const standing = [
     isRejected && doneCount === 0 && words.nothingSent,
     doneCount > 0 && (isOnlyAllowed && isRejected ? words.onlyPermission : words.doneSoFar(doneCount)),
-    open === undefined && (leaves === undefined ? isOnlyAllowed && words.nothingMoved : say(leaves)),
+    !isUnknown && (leaves === undefined ? isOnlyAllowed && words.nothingMoved : say(leaves)),
   ].filter((sentence) => sentence !== false);
   return (
     <>
@@ -47,7 +51,7 @@ export function Halted({ stage, onContinue, onPreview, onUndo, onClose }: Halted
       </div>
       <Steps stage={stage} />
       {!isRejected && <Failure failure={failure} isAfterSteps={doneCount > 0} />}
-      {leftOver !== undefined && (
+      {leftOver !== undefined && !isUnknown && (
         <div className="dialog-summary">
           <b>{words.permissionStays}</b>
           <small>
@@ -59,7 +63,7 @@ export function Halted({ stage, onContinue, onPreview, onUndo, onClose }: Halted
           </small>
         </div>
       )}
-      {undo !== undefined && open === undefined && (
+      {undo !== undefined && !isUnknown && (
         <small className="dialog-summary">
           {words.mayUndo}{" "}
           <button
@@ -71,12 +75,14 @@ export function Halted({ stage, onContinue, onPreview, onUndo, onClose }: Halted
         </small>
       )}
       <div className="dialog-buttons">
-        <Button size="md" variant="default" onClick={onClose}>
-          {open === undefined ? words.stopHere : close}
+        <Button size="md" variant={canOnlyClose ? "filled" : "default"} onClick={onClose}>
+          {isUnknown ? close : words.stopHere}
         </Button>
-        <Button size="md" onClick={open !== undefined || canContinue ? onContinue : onPreview}>
-          {open !== undefined ? words.checkAgain : canContinue ? words.continueWith(place) : words.again}
-        </Button>
+        {!canOnlyClose && (
+          <Button size="md" onClick={open !== undefined || canContinue ? onContinue : onPreview}>
+            {open !== undefined ? words.checkAgain : canContinue ? words.continueWith(place) : words.again}
+          </Button>
+        )}
       </div>
     </>
   );

@@ -8,6 +8,7 @@ import { useWords } from "../language.tsx";
 import { dialogWords } from "./dialogWords.ts";
 import { useLabels } from "./labels.ts";
 import { slowWords } from "./slowWords.ts";
+import { isUnsettled } from "./unsettled.ts";
 import type { Stage } from "./useAction.ts";
 
 interface State {
@@ -25,6 +26,7 @@ export function Steps({ stage }: { stage: Extract<Stage, { of: unknown }> }) {
   const slow = useWords(slowWords);
   const say = useLabels();
   const { run, grants } = stage.of;
+  const isUnknown = run.open !== undefined || (stage.name === "halted" && isUnsettled(stage.failure));
 
   const stateOf = (place: number, isSilent: boolean): State => {
     const hash = run.hashes[place];
@@ -38,7 +40,7 @@ export function Steps({ stage }: { stage: Extract<Stage, { of: unknown }> }) {
       return { mark: "running", badge: words.waits[stage.waitsFor], note: isQueued ? slow.waitsForOwners : undefined };
     }
     if (!isPresent) return { badge: words.notSent, note: isSilent ? undefined : words.notAsked };
-    if (run.open !== undefined) return { mark: "halted", badge: words.unknown };
+    if (isUnknown) return { mark: "halted", badge: words.unknown };
     const isRejected = stage.failure.code === "Wallet_Declined";
     return isRejected
       ? { mark: "halted", badge: words.notSent, note: words.rejected }
@@ -60,7 +62,7 @@ export function Steps({ stage }: { stage: Extract<Stage, { of: unknown }> }) {
               {mark === undefined && place + 1}
               {mark === "running" && <Loader size={14} />}
               {mark === "done" && <Glyph name="check" />}
-              {mark === "halted" && <Glyph name={run.open === undefined ? "close" : "warn"} />}
+              {mark === "halted" && <Glyph name={isUnknown ? "warn" : "close"} />}
             </span>
             <div>
               <b>{say(title)}</b>

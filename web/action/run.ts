@@ -6,6 +6,7 @@ import { sendBatch, untilBatchMined } from "../wallet/batches.ts";
 import { demandSelected, failureOf, type Chain } from "../wallet/chain.ts";
 import { untilMined } from "../wallet/following.ts";
 import { batchedCall, promptAt, type Prompt } from "./prompts.ts";
+import { isUnsettled } from "./unsettled.ts";
 
 // Sends a plan's steps through the wallet. A run remembers how far it came, so going on with it repeats no step.
 
@@ -38,9 +39,6 @@ export interface Running {
   readonly pace?: { pollMs: number; patienceMs: number };
 }
 
-/** After these failures a transaction may still take effect. */
-const UNSETTLED = ["Transaction_Pending", "Transaction_Unseen", "Batch_Unknown"];
-
 /** Carries out the steps that are left. */
 export async function goOn(run: Run, on: Running): Promise<void> {
   while (run.doneCount < run.steps.length && !on.isLeft()) {
@@ -49,7 +47,7 @@ export async function goOn(run: Run, on: Running): Promise<void> {
     if (run.open !== undefined) {
       on.onWait(prompt, on.isSlow ? "owners" : "block");
       const receipts = await run.open.follow().catch((error: unknown) => {
-        if (!UNSETTLED.includes(failureOf(error).code)) run.open = undefined;
+        if (!isUnsettled(failureOf(error))) run.open = undefined;
         throw error;
       });
       run.open = undefined;

@@ -78,8 +78,8 @@ export function codesIn(error: unknown): unknown[] {
 
 function faultIn({ code, message }: Reported): WalletFault | undefined {
   const text = typeof message === "string" ? message : "";
-  // Nodes use the wallets' code for "already asked" when a request took too long.
-  if (code === BUSY) return /time[d ]?\s?out/i.test(text) ? undefined : "Wallet_Busy";
+  // Nodes use the wallets' code for "already asked" when a request took too long, and MetaMask when its node fails.
+  if (code === BUSY) return /time[d ]?\s?out|RPC endpoint/i.test(text) ? undefined : "Wallet_Busy";
   if (/insufficient funds|enough funds/i.test(text) && !/revert/i.test(text)) return "Wallet_NoGas";
   // Relays and phones give a rejection other codes.
   if (/\buser (rejected|denied|declined|cancell?ed)/i.test(text)) return "Wallet_Declined";

@@ -6,7 +6,7 @@ import {
   type TransactionResponseParams,
 } from "ethers";
 import { demandSize, gasLimitOn } from "../../server/protocol/gasLimit.ts";
-import { kindOf } from "../../server/protocol/nodeError.ts";
+import { mayFollowBroadcast, type RpcError } from "../../server/protocol/nodeError.ts";
 import { isContractCode } from "../../server/protocol/safe.ts";
 import { nodeErrorIn, walletFaultOf, WalletProblem } from "./walletFault.ts";
 
@@ -35,7 +35,10 @@ export class WalletSigner extends JsonRpcSigner {
     // This asks the wallet for its chain, and throws if that is another one. A wallet that switches later still refuses,
     // because the transaction names the chain.
     const checked = { ...request, to, chainId: (await provider.getNetwork()).chainId };
-    const hash = await (isContract ? this.#propose(checked) : this.#send(checked, gasLimit));
+    const sending = isContract ? this.#propose(checked) : this.#send(checked, gasLimit);
+    const hash = await sending.catch((error: unknown) => {
+      throw mayBeSent(error) ? new WalletProblem("Wallet_Unconfirmed") : error;
+    });
     const known = { hash, from: address, to, data: request.data ?? "0x", value: BigInt(request.value ?? 0), nonce };
     return Object.assign(new TransactionResponse(known as TransactionResponseParams, provider), { sentBlock });
   }
@@ -53,9 +56,6 @@ export class WalletSigner extends JsonRpcSigner {
 
   async #send(request: TransactionRequest, gasLimit: bigint): Promise<string> {
     return await this.sendUncheckedTransaction({ ...request, gasLimit }).catch(async (error: unknown) => {
-      // A node that fails may have passed the transaction on, and the wallet may list it as failed all the same.
-      const said = nodeErrorIn((error as { error?: unknown }).error);
-      if (said !== undefined && kindOf(said) === "failed") throw new WalletProblem("Wallet_Unconfirmed");
       const isPoor = walletFaultOf(error) === "Wallet_Declined" && (await this.#lacksMoney(request, gasLimit));
       throw isPoor ? new WalletProblem("Wallet_NoGas") : error;
     });
@@ -71,4 +71,13 @@ export class WalletSigner extends JsonRpcSigner {
       return false; // the visitor is told about the rejection
     }
   }
+}
+
+/** A node that fails may have passed the transaction on, and the wallet may list it as failed all the same. */
+function mayBeSent(error: unknown): boolean {
+  const fault = walletFaultOf(error);
+  if (fault !== undefined) return fault === "Wallet_Offline";
+  // ethers keeps the wallet's answer in one of two places.
+  const { info, error: answer = info?.error } = error as { error?: RpcError; info?: { error?: RpcError } };
+  return answer !== undefined && mayFollowBroadcast(nodeErrorIn(answer) ?? answer);
 }

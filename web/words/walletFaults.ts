@@ -11,7 +11,7 @@ export const ENGLISH_FAULTS = {
   Wallet_NoGas:
     "This account has too little money to pay for gas. Send it some of the chain's currency, then try again.",
   Wallet_Unconfirmed:
-    "Your wallet's node failed while it sent the transaction, which may still take effect. Look up your account in a block explorer before you repeat it.",
+    "Your wallet reported an error while it sent the transaction, which may still take effect. Look up your account in a block explorer before you repeat it.",
   Wallet_NarrowSearch:
     "Your wallet's node searches too few blocks at a time for this. Choose another node in the wallet's network settings.",
 };

@@ -1,0 +1,6 @@
+const UNSETTLED = ["Transaction_Pending", "Transaction_Unseen", "Batch_Unknown", "Wallet_Unconfirmed"];
+
+/** Whether a transaction may still take effect after this failure. */
+export function isUnsettled({ code }: { readonly code: string }): boolean {
+  return UNSETTLED.includes(code);
+}
