@@ -140,6 +140,28 @@ describe("portal: following a transaction that the wallet replaces", () => {
     }
   });
 
+  it("does not take a cancellation that was mined during the prompt for its own", async () => {
+    const s = await stage({ isHidden: true });
+    await s.mine();
+    const earlier = await s.send({ to: s.other, value: 1n });
+    await s.sendAgain(earlier.nonce, { to: s.owner, value: "0x0" });
+    await s.mine();
+    // A node that shows no pending transactions gave the earlier one's nonce when the prompt opened.
+    const sent = Object.assign(await s.send({ to: s.to, data: s.call }), { nonce: earlier.nonce, sentBlock: 2 });
+    expect(await s.follow(sent, { key: 0, contract: 0 })).to.equal("Transaction_Pending");
+    await s.mine();
+    expect(await s.follow(sent)).to.equal(sent.hash);
+  });
+
+  it("finds a cancellation that was mined between two waits", async () => {
+    const s = await stage({ isHidden: true });
+    const sent = await s.send({ to: s.to, data: s.call });
+    expect(await s.follow(sent, { key: 0, contract: 0 })).to.equal("Transaction_Pending");
+    await s.sendAgain(sent.nonce, { to: s.owner, value: "0x0" });
+    await s.mine();
+    expect(await s.follow(sent, { key: 1_000, contract: 0 })).to.equal("Transaction_Cancelled");
+  });
+
   it("ends the wait for a transaction that no block takes, by the limit for its kind of account", async () => {
     const s = await stage();
     const sent = await s.send({ to: s.to, data: s.call });

@@ -160,6 +160,24 @@ describe("portal: sending the steps of an action", () => {
       if (isQuick) expect(fullCount).to.equal(1);
     });
 
+  it("finds a lost batch on a node without old states that fails after every few blocks", async () => {
+    let [fullCount, isSent] = [0, false];
+    const { outcome, paid } = await paying([1, 2], { ...BATCHES, blockMs: 0 }, (ask) => async (asked) => {
+      const [, second] = (asked.params ?? []) as unknown[];
+      if (asked.method === "eth_getBlockByNumber" && second === true && ++fullCount % 8 === 0)
+        throw new RpcError(-32_603, "Internal error");
+      const isOld = async () => Number(second) < (await connection.ethers.provider.getBlockNumber());
+      if (isSent && asked.method === "eth_getTransactionCount" && (await isOld()))
+        throw new RpcError(-32_000, "missing trie node");
+      if (asked.method !== "wallet_sendCalls") return await ask(asked);
+      await ask(asked);
+      for (let count = 0; count < 20; count++) await connection.provider.request({ method: "evm_mine" });
+      isSent = true;
+      throw new RpcError(-32_603, "Internal error");
+    });
+    expect([await outcome({ pace: { pollMs: 1, patienceMs: 10_000 } }), await paid()]).to.deep.equal(["done", 3]);
+  });
+
   it("does not take an earlier batch with the same calls for a lost one", async () => {
     let isLost = false;
     const { run, outcome, paid } = await paying([1, 2], { ...BATCHES, blockMs: 0 }, (ask) => async (asked) => {

@@ -123,9 +123,10 @@ async function receiptsOf(provider: Sender["provider"], named: NonNullable<Statu
 /** A function that looks in the new blocks for a transaction of the account to itself with these calls. */
 function searchFor({ provider, account }: Sender, { calls, sentBlock, nonce }: SentBatch) {
   let afterBlock = sentBlock;
+  const passed = new Set<number>();
   return async (): Promise<TransactionReceipt[] | undefined> => {
     const toBlock = await provider.getBlockNumber();
-    const own = await findOwnTransactions(provider, account, { afterBlock, toBlock, nonce });
+    const own = await findOwnTransactions(provider, account, { afterBlock, toBlock, nonce, passed });
     const found = own.find((one) => one.to === one.from && carriesCalls(one.data, calls));
     afterBlock = found === undefined ? Math.max(afterBlock, toBlock) : found.blockNumber! - 1;
     if (found === undefined) return undefined;

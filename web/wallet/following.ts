@@ -12,6 +12,8 @@ import { walletFaultOf } from "./walletFault.ts";
 export type Sent = Pick<TransactionResponse, "hash" | "from" | "to" | "data" | "value" | "nonce"> & {
   /** The newest block before the wallet's prompt. */
   readonly sentBlock?: number;
+  /** The newest block at the first look after the wallet's answer. It is kept here for a later wait. */
+  answeredBlock?: number;
 };
 
 /** How often the node is asked, and how long it may fail in a row before the visitor is told. */
@@ -68,20 +70,22 @@ function lookFor(
   /** What the wallet really sent: visitors can change the amount of an approval there. */
   let known: TransactionResponse | undefined;
   let afterBlock = sent.sentBlock ?? 0;
+  const passed = new Set<number>();
   return async () => {
     const { receipt } = await inclusionOf(provider, sent.hash);
     if (receipt !== undefined) return receipt;
     // A contract wallet has no transaction to show while its owners sign.
     if (await isContract()) return undefined;
+    const toBlock = await provider.getBlockNumber();
+    const answeredBlock = (sent.answeredBlock ??= toBlock);
     known ??= (await provider.getTransaction(sent.hash)) ?? undefined;
     // A smart account's transaction belongs to another account, which sends it again by itself.
     if (known !== undefined && known.from !== sent.from) return undefined;
 
     const asked = known ?? sent;
-    const toBlock = await provider.getBlockNumber();
     if (!(await isNonceMined(provider, sent.from, asked.nonce, toBlock))) return undefined;
-    const own = await findOwnTransactions(provider, sent.from, { afterBlock, toBlock, nonce: asked.nonce });
-    const found = own.find((other) => isSuccessor(asked, known?.nonce, other));
+    const own = await findOwnTransactions(provider, sent.from, { afterBlock, toBlock, nonce: asked.nonce, passed });
+    const found = own.find((other) => isSuccessor(asked, known?.nonce, answeredBlock, other));
     afterBlock = found === undefined ? Math.max(afterBlock, toBlock) : found.blockNumber! - 1;
     if (found === undefined) return undefined;
     const { receipt: outcome } = await inclusionOf(provider, found.hash);
@@ -93,10 +97,16 @@ function lookFor(
 
 /**
  * Whether a transaction in a block decides what became of `sent`. If the node never showed the nonce of `sent`, only
- * the same call and a cancellation count.
+ * the same call counts, and a cancellation after the wallet's answer: an earlier one was of another transaction.
  */
-function isSuccessor(sent: Sent, nonce: number | undefined, other: TransactionResponse): boolean {
-  return nonce === undefined ? isSame(sent, other) || isCancelling(other) : other.nonce === nonce;
+function isSuccessor(
+  sent: Sent,
+  nonce: number | undefined,
+  answeredBlock: number,
+  other: TransactionResponse,
+): boolean {
+  if (nonce !== undefined) return other.nonce === nonce;
+  return isSame(sent, other) || (isCancelling(other) && other.blockNumber! > answeredBlock);
 }
 
 function isSame(sent: Sent, { to, data, value }: TransactionResponse): boolean {

@@ -9,6 +9,8 @@ interface Searched {
   readonly afterBlock: number;
   readonly toBlock: number;
   readonly nonce: number;
+  /** The blocks in which an interrupted search found nothing. The next attempt does not read them again. */
+  readonly passed: Set<number>;
 }
 
 /**
@@ -18,7 +20,7 @@ interface Searched {
 export async function findOwnTransactions(
   provider: Provider,
   account: string,
-  { afterBlock, toBlock, nonce }: Searched,
+  { afterBlock, toBlock, nonce, passed }: Searched,
 ): Promise<TransactionResponse[]> {
   const ownIn = async (number: number) => {
     const block = await readBlock({ getBlock: (tag) => provider.getBlock(tag, true) }, number);
@@ -38,12 +40,14 @@ export async function findOwnTransactions(
   let count = await provider.getTransactionCount(account, toBlock);
   for (let [number, canSkip] = [toBlock, true]; number > afterBlock && count > nonce;) {
     const likely: number = canSkip ? await bisect(count, number) : number;
-    const own = await ownIn(likely);
+    const own = passed.has(likely) ? [] : await ownIn(likely);
+    if (own.length === 0) passed.add(likely);
     // A node without old states refuses the bisection, or answers it wrongly. So only the block itself is believed.
     if (canSkip && own.length === 0) canSkip = false;
     else number = likely - 1;
     found.unshift(...own);
     count = own[0]?.nonce ?? count;
   }
+  passed.clear();
   return found.filter((one) => one.nonce >= nonce);
 }
