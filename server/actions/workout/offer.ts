@@ -67,6 +67,10 @@ const WORDS = {
     en: 'The auction ends before the call can be executed. Anyone can then start another, which can fall further. "rackbond workout standstill" prevents that.',
     ja: "実行可能になる前にオークションが終了します。その後は誰でも次のオークションを開始でき、価格がさらに下がることがあります。スタンドスティルで防げます。",
   },
+  unseen: {
+    en: 'The auction\'s start was not found. While the call waits, the price can fall below the floor shown here, and the auction can end. "rackbond workout standstill" prevents both.',
+    ja: "オークションの開始記録が見つかりません。待機期間中に、価格がここに表示された下限価格を下回ったり、オークションが終了したりすることがあります。どちらもスタンドスティルで防げます。",
+  },
   lapses: (at: bigint) =>
     sentence(
       "The senior tranches are still owed, so this offer lapses when it reaches its floor, from about {0} on. The next one starts from the top.",
@@ -118,9 +122,10 @@ export const OFFERING: AgentVerb<Offer> = {
     const isLet = !isEnforced && !isRunning && (await isWellLet({ contracts, facility, address, nowAt }, lotId));
     const unlisted = await warnOfUnlisted(context, address, lotId);
     const endsAt = (waitsUntilAt ?? nowAt) + durationSec;
+    const thenFigure = wait?.priceAssets === undefined ? WORDS.unknown : inCents(wait.priceAssets, unit);
     const figures: Effect[] = [
       leading({ label: isRunning ? WORDS.price : WORDS.top, after: inCents(priceAssets, unit) }),
-      ...(wait === undefined ? [] : [{ label: WORDS.then, after: inCents(wait.priceAssets, unit) }]),
+      ...(wait === undefined ? [] : [{ label: WORDS.then, after: thenFigure }]),
       finalEffect(WORDS.floor, floorAssets, unit),
       { label: WORDS.book, after: bookAssets === null ? WORDS.unknown : inCents(bookAssets, unit) },
       { label: WORDS.rent, after: inCents(rentAssets, unit) },
@@ -156,20 +161,21 @@ export const OFFERING: AgentVerb<Offer> = {
 };
 
 /** The price to which a running auction falls until the call can be made, unless somebody starts another. */
-async function previewWait(
+export async function previewWait(
   context: ActionContext,
   { facility: address, call: { lotId }, nowAt, waitsUntilAt }: Occasion<Offer>,
   nowAssets: bigint,
   durationSec: bigint,
-): Promise<{ priceAssets: bigint; warnings: Warning[] }> {
+): Promise<{ priceAssets: bigint | undefined; warnings: Warning[] }> {
   const facility = context.contracts.facility(address);
-  const starts = await hintedEvents(context, facility, facility.filters.AuctionStarted(lotId));
+  const start = (await hintedEvents(context, facility, facility.filters.AuctionStarted(lotId))).at(-1);
+  if (start === undefined) return { priceAssets: undefined, warnings: [WORDS.unseen] };
   const fallingSec = minus(waitsUntilAt!, max(nowAt, await facility.standstillUntilAt()));
-  const { startAssets = nowAssets, floorAssets = nowAssets } = starts.at(-1)?.args ?? {};
+  const { startAssets, floorAssets } = start.args;
   const fallAssets = ((startAssets - floorAssets) * fallingSec) / durationSec;
   const priceAssets = max(minus(nowAssets, fallAssets), min(floorAssets, nowAssets));
   // A held price does not show how far its auction has run. A standstill since its start only makes the end later.
-  const startedAt = BigInt((await starts.at(-1)?.getBlock())?.timestamp ?? 0);
+  const startedAt = BigInt((await start.getBlock()).timestamp);
   const isOver = fallingSec > 0n && startedAt + durationSec < waitsUntilAt! && priceAssets === floorAssets;
   return {
     priceAssets,
