@@ -126,7 +126,7 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
         ),
       ),
     );
-    const targets = openTargets(join(folder, "targets.json"));
+    const targets = openTargets({ file: join(folder, "targets.json"), log });
     closing.add(() => targets.save());
     const dedicated = new Set(
       nodes.flatMap(({ hostname, allocation }) => (allocation === "dedicated" ? hostname : [])),
@@ -138,7 +138,7 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
       if (hostnames.length === 0) return undefined;
       return isPulling
         ? `on ${someOf(hostnames)}, ${WITHOUT_UP}; let the store keep \`up\``
-        : `Prometheus writes no \`up\` for ${someOf(hostnames)}, so only exported_pod and jobs allocate their GPUs; keep \`up\` in write_relabel_configs`;
+        : `Prometheus writes no \`up\` for ${someOf(hostnames)}, so only exported_pod and jobs allocate their GPUs; keep \`up\` in write_relabel_configs, with the job and instance of the GPUs' series`;
     };
     const logLasting = startLastingLog(log);
     let readingCount = 0;

@@ -4,7 +4,7 @@ import { someOf } from "../protocol/files/records.ts";
 import { notWholeGpu } from "../protocol/hardware/modelNames.ts";
 import { DAY_SEC, HOUR_SEC } from "../protocol/seconds.ts";
 import { NAME_LABELS, listIdLabels } from "../protocol/telemetry/gpuLabels.ts";
-import { UP_LABELS, indexUps, lacksUp, namesPod, type Ups } from "../protocol/telemetry/ownPods.ts";
+import { UP_LABELS, lacksUp, listUpKeys, namesPod, ownPodLabels, type UpKeys } from "../protocol/telemetry/ownPods.ts";
 import {
   COUNTED_METRICS,
   COUNTED_NAMES,
@@ -270,18 +270,17 @@ export function openPrometheus(access: PrometheusAccess): Prometheus {
 
   /** Takes the pods of their own scrape targets out of a host's series. The server is asked when the first pod shows. */
   const ownPodsIn = (range: string, when: QueryTime) => {
-    let ups: Ups | undefined;
+    let ups: UpKeys | undefined;
     const labelsOf = ({ metric }: Row) => new Map(Object.entries(metric));
     return async (hostname: string, gpus: Map<string, Row[]>) => {
       const all = [...gpus.values()].flat().map(labelsOf);
       withoutUp.delete(hostname);
       if (!all.some(namesPod)) return gpus;
-      ups ??= indexUps(
-        (await query(`group by (${UP_LABELS.join()}) (last_over_time(up${range}))`, when)).map(labelsOf),
-      );
+      const upQuery = `group by (${UP_LABELS.join()}) (last_over_time(up${range}))`;
+      ups ??= new Set((await query(upQuery, when)).map(labelsOf).flatMap(listUpKeys));
       if (lacksUp(all, ups)) withoutUp.add(hostname);
       const withoutOwn = (row: Row) => {
-        const own = ups!.ownLabels(labelsOf(row));
+        const own = ownPodLabels(labelsOf(row), ups!);
         const kept = Object.entries(row.metric).filter(([label]) => !own.includes(label));
         return { ...row, metric: Object.fromEntries(kept) };
       };

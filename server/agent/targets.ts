@@ -1,11 +1,14 @@
 import { existsSync } from "node:fs";
 
 import { LRUCache } from "lru-cache";
+import { Type } from "typebox";
+import { Compile } from "typebox/compile";
 
 import { replaceFileSync } from "../base/disk.ts";
-import { readJsonFile } from "../base/jsonFile.ts";
+import { messageOf } from "../base/failure.ts";
+import { readSettingsFile } from "../base/jsonFile.ts";
 import { PODS } from "../protocol/telemetry/gpuLabels.ts";
-import { UP_LABELS, indexUps, namesPod, type Ups } from "../protocol/telemetry/ownPods.ts";
+import { listUpKeys, namesPod, ownPodLabels, targetKeyOf } from "../protocol/telemetry/ownPods.ts";
 
 type Labels = ReadonlyMap<string, string>;
 
@@ -16,56 +19,57 @@ export interface Targets {
   sawRow(hostname: string, labels: Labels): readonly string[];
   /** The hosts whose rows came without `up`. Any pod in these rows may be the exporter's, so it does not count. */
   hostsWithoutUp(): string[];
-  /** Writes the targets to their file if they have changed. After a restart, a backlog can come before its `up`. */
+  /** Writes the hosts' targets to their file if they have changed. After a restart, a backlog can come before its `up`. */
   save(): void;
 }
 
 const POD_LABELS = PODS.map(([label]) => label);
+const SAVED = Compile(Type.Array(Type.Tuple([Type.String({ minLength: 1 }), Type.String()])));
 /** The series are those of a whole cluster, whose pods come and go. */
-const OF_UPS = { maxSize: 32 << 20, ttl: 3_600_000, ttlAutopurge: true };
-const OF_HOSTS = { ttl: 600_000, ttlAutopurge: true };
+const OF_UPS = { maxSize: 32 << 20, ttl: 3_600_000 };
 
-export function openTargets(file?: string): Targets {
-  let index: Ups | undefined;
-  let isSaved = true;
-  const changed = () => ([index, isSaved] = [undefined, false]);
-  const ups = new LRUCache<string, Labels>({
-    ...OF_UPS,
-    sizeCalculation: (_, key) => key.length,
-    noDisposeOnSet: true,
-    dispose: changed,
-  });
-  const indexed = () => (index ??= indexUps([...ups.values()]));
-  /** A pod's own label can replace `instance`, so a host stays known for a while by any of its rows. */
-  const known = new LRUCache<string, true>(OF_HOSTS);
-  const doubted = new LRUCache<string, Labels>(OF_HOSTS);
-
-  const sawUp = (labels: Labels) => {
-    const used = new Map([...labels].filter(([label]) => UP_LABELS.includes(label)));
-    const key = JSON.stringify([...used]);
-    if (!ups.has(key)) changed();
-    ups.set(key, used);
+/** A failure to read or write the file is logged and stops nothing, because the next scrape repeats what it holds. */
+export function openTargets(stored?: { readonly file: string; readonly log: (line: string) => void }): Targets {
+  /** The keys of `up` series, each with that of its target. */
+  const ups = new LRUCache<string, string>({ ...OF_UPS, sizeCalculation: (_, key) => key.length });
+  /** A pod's own labels can replace those of the target, so a host keeps the target whose `up` is known. */
+  const hostTargets = new Map<string, string>();
+  const doubted = new LRUCache<string, true>({ ttl: 600_000, ttlAutopurge: true });
+  const withFile = (work: (file: string) => void) => {
+    try {
+      if (stored !== undefined) work(stored.file);
+    } catch (error) {
+      stored?.log(`the scrape targets are not kept over a restart in ${stored.file}: ${messageOf(error)}`);
+    }
   };
-  if (file !== undefined && existsSync(file))
-    for (const up of readJsonFile(file) as Record<string, string>[]) sawUp(new Map(Object.entries(up)));
+  withFile((file) => {
+    for (const [key, target] of existsSync(file) ? readSettingsFile(file, SAVED) : []) ups.set(key, target);
+  });
+  let savedText = "[]";
 
   return {
-    sawUp,
+    sawUp(labels) {
+      for (const key of listUpKeys(labels)) ups.set(key, targetKeyOf(labels));
+    },
 
     sawRow(hostname, labels) {
-      if (indexed().knows(labels)) known.set(hostname, true);
-      if (known.has(hostname)) return indexed().ownLabels(labels);
-      if (namesPod(labels)) doubted.set(hostname, labels);
+      const known = [targetKeyOf(labels), hostTargets.get(hostname) ?? ""].find((target) => ups.has(target));
+      hostTargets.set(hostname, known ?? targetKeyOf(labels));
+      if (known !== undefined) return ownPodLabels(labels, ups);
+      if (namesPod(labels)) doubted.set(hostname, true);
       return POD_LABELS;
     },
 
-    hostsWithoutUp: () =>
-      [...doubted].flatMap(([hostname, row]) => (known.has(hostname) || indexed().knows(row) ? [] : hostname)),
+    hostsWithoutUp: () => [...doubted.keys()].filter((hostname) => !ups.has(hostTargets.get(hostname)!)).sort(),
 
     save() {
-      if (file === undefined || isSaved) return;
-      replaceFileSync(file, JSON.stringify([...ups.values()].map((up) => Object.fromEntries(up))));
-      isSaved = true;
+      const own = new Set(hostTargets.values());
+      const text = JSON.stringify(
+        [...ups].filter(([, target]) => own.has(target)).sort(([a], [b]) => (a < b ? -1 : 1)),
+      );
+      if (text === "[]" || text === savedText) return;
+      savedText = text;
+      withFile((file) => replaceFileSync(file, text));
     },
   };
 }

@@ -11,67 +11,63 @@ export const UP_LABELS = [...TARGET, ...PODS.flat()];
 
 type Labels = ReadonlyMap<string, string>;
 
-/** What some `up` series say of the rows of GPUs. */
-export interface Ups {
-  /** The labels of a row that name its scrape target's own pod. */
-  ownLabels(row: Labels): string[];
-  /** Whether the `up` of a row's target is among them. */
-  knows(row: Labels): boolean;
-}
+/** What `listUpKeys` gave for some `up` series. */
+export type UpKeys = Pick<ReadonlySet<string>, "has">;
 
 /** Azure does not promise the same letter case in two answers. */
-const valueIn = (labels: Labels, label: string) => labels.get(label)?.toLowerCase() ?? "";
+const keyOf = (values: readonly (string | undefined)[]) => JSON.stringify(values.map((one) => one ?? "")).toLowerCase();
 
-export const namesPod = (row: Labels) => PODS.some(([label]) => valueIn(row, label) !== "");
+/** The scrape target of a series. Both labels count, because a lessee's pod can be a target of the same job or node. */
+export const targetKeyOf = (labels: Labels) => keyOf(TARGET.map((label) => labels.get(label)));
 
-export function indexUps(all: readonly Labels[]): Ups {
-  const byInstance = Map.groupBy(all, (up) => valueIn(up, "instance"));
-  const pods = PODS.map(([label, namespace]) => ({
-    label,
-    namespace,
-    ups: Map.groupBy(all, (up) => valueIn(up, label)),
-  }));
-  const ownLabels = (row: Labels) =>
-    pods.flatMap(({ label, namespace, ups }) => {
-      const named = valueIn(row, label) === "" ? undefined : ups.get(valueIn(row, label));
-      if (named === undefined) return [];
-      const agreesIn = (up: Labels) => (one: string) => valueIn(up, one) === valueIn(row, one);
-      // A lessee's pod can be a target too, even of the same job. But relabelling may have changed the `job` or the
-      // `instance` of a row, and never changes `up`. So one of them is enough if no target has both.
-      const isExact = byInstance.get(valueIn(row, "instance"))?.some((up) => TARGET.every(agreesIn(up))) === true;
-      const isOwn = (up: Labels) =>
-        (isExact ? TARGET.every(agreesIn(up)) : TARGET.some(agreesIn(up))) &&
-        (valueIn(row, namespace) === "" || agreesIn(up)(namespace));
-      return named.some(isOwn) ? label : [];
-    });
-  return { ownLabels, knows: (row) => byInstance.has(valueIn(row, "instance")) || ownLabels(row).length > 0 };
+const podKeyOf = (labels: Labels, label: string, namespace: string | undefined) =>
+  targetKeyOf(labels) + keyOf([label, labels.get(label), namespace]);
+
+const podsIn = (labels: Labels) => PODS.filter(([label]) => (labels.get(label) ?? "") !== "");
+
+export const namesPod = (row: Labels) => podsIn(row).length > 0;
+
+/** The keys of a target and of its pod. A workload's row always has a namespace, so a row without one agrees with any. */
+export function listUpKeys(up: Labels): string[] {
+  const pods = podsIn(up).flatMap(([label, namespace]) =>
+    [up.get(namespace), ""].map((one) => podKeyOf(up, label, one)),
+  );
+  return [targetKeyOf(up), ...pods];
+}
+
+/** The labels of a row that name its scrape target's own pod. */
+export function ownPodLabels(row: Labels, ups: UpKeys): string[] {
+  return podsIn(row).flatMap(([label, namespace]) => (ups.has(podKeyOf(row, label, row.get(namespace))) ? label : []));
 }
 
 /**
  * Whether a Prometheus or a collector has passed on a host's rows with pods, but not the `up` that tells whose pods these
- * are. A pod's own label can replace `instance`, so one row with an `up` is enough.
+ * are. A pod's own labels can replace those of the target, so one row with an `up` is enough.
  */
-export function lacksUp(rows: readonly Labels[], ups: Ups): boolean {
-  return (
-    rows.some((row) => namesPod(row) && TARGET.every((label) => row.has(label))) && !rows.some((row) => ups.knows(row))
-  );
+export function lacksUp(rows: readonly Labels[], ups: UpKeys): boolean {
+  const isCollected = (row: Labels) => namesPod(row) && TARGET.every((label) => row.has(label));
+  return rows.some(isCollected) && !rows.some((row) => ups.has(targetKeyOf(row)));
 }
 
-const labelsOf = (all: readonly Series[], isUp: boolean) =>
-  all.flatMap(({ name, labels }) => ((name === UP) === isUp ? [labels] : []));
+const upKeysIn = (all: readonly Series[]) =>
+  new Set(all.flatMap(({ name, labels }) => (name === UP ? listUpKeys(labels) : [])));
 
 /** The same for the series of one scrape. */
-export const scrapeLacksUp = (all: readonly Series[]) => lacksUp(labelsOf(all, false), indexUps(labelsOf(all, true)));
+export function scrapeLacksUp(all: readonly Series[]): boolean {
+  const rows = all.flatMap(({ name, labels }) => (name === UP ? [] : [labels]));
+  return lacksUp(rows, upKeysIn(all));
+}
 
 /** The series of one scrape, without the pods of their own scrape targets. */
 export function withoutOwnPods(all: readonly Series[]): readonly Series[] {
-  if (all.every(({ name }) => name !== UP)) return all;
-  const ups = indexUps(labelsOf(all, true));
+  const ups = upKeysIn(all);
+  if (ups.size === 0) return all;
   return all.map((series) => {
-    const own = ups.ownLabels(series.labels);
+    const own = ownPodLabels(series.labels, ups);
     return { ...series, labels: new Map([...series.labels].filter(([label]) => !own.includes(label))) };
   });
 }
 
 /** What a host without `up` means, wherever its pods count. */
-export const WITHOUT_UP = "pods are named without the metric `up`, so the exporter's own pod counts as a workload";
+export const WITHOUT_UP =
+  "pods are named without an `up` series of the same job and instance, so the exporter's own pod counts as a workload";

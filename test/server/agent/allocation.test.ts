@@ -261,6 +261,17 @@ describe("the rule for allocation", () => {
           expect((await writtenToGateway(vendor, [textOf(gpus)], own)).allocated).to.deep.equal(ALLOCATED_SECS);
         });
 
+        it("holds although the file of the targets is damaged", async () => {
+          const own = mkdtempSync(join(folder, "g"));
+          writeFileSync(join(own, "targets.json"), '[{"pod":1}]');
+          expect((await writtenToGateway(vendor, [textOf(isKept)], own)).allocated).to.deep.equal(ALLOCATED_SECS);
+        });
+
+        it("takes the `up` of another job on the node for none", async () => {
+          const others = textOf(ups).replace(job, "node");
+          expect((await writtenToGateway(vendor, [textOf(gpus) + others])).health).to.equal(503);
+        });
+
         it("names the host whose store has no `up`", async () => {
           const server = await startMetricsServer("prometheus");
           try {

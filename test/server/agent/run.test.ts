@@ -93,7 +93,7 @@ describe("running agent", () => {
     const oracle = await oracleAt(clock);
     const { lines } = await run({ exporters: [exporter.url], oracles: [oracle.url] }, clock);
     await until(() => oracle.taken.size > 0, "a reading");
-    expect(lines.filter((line) => line.includes("without the metric `up`"))).to.have.length(1);
+    expect(lines.filter((line) => line.includes("without an `up` series"))).to.have.length(1);
   });
 
   it("delivers every epoch once, signed once and with the counters' energies, whenever it is killed", async function () {

@@ -146,9 +146,8 @@ describe("protocol exposition", () => {
     expect(workload(`${own},pod_name="of-a-relabelling"`)).to.equal("");
     const many = Array.from({ length: 100 }, (_, at) => `feature_${at}="true",`).join("");
     expect(workload(many + own, many + own)).to.equal("");
-    for (const other of [/gpus|a:9400/g, /gpu-operator/, /x7k2p/])
-      expect(workload(own, own.replace(other, "other")), other.source).to.equal("dcgm-exporter-x7k2p");
-    for (const relabelled of ["gpus", "a:9400"]) expect(workload(own.replace(relabelled, "other"))).to.equal("");
+    for (const other of ["gpus", "a:9400", "gpu-operator", "x7k2p"])
+      expect(workload(own, own.replace(other, "other")), other).to.equal("dcgm-exporter-x7k2p");
     expect(workload(own.replace("gpu-operator", ""))).to.equal("");
     expect(workload('pod="train-0",exported_pod=""')).to.equal("train-0");
   });
