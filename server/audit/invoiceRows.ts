@@ -1,19 +1,42 @@
-import type { OwnCurrency } from "../protocol/currencyNames.ts";
-import { plainName, readTable, type ColumnNames } from "../protocol/files/table.ts";
+import { isPlainCurrency, type OwnCurrency } from "../protocol/currencyNames.ts";
+import { decimalReadings } from "../protocol/files/readings.ts";
+import { plainName, type ColumnNames } from "../protocol/files/table.ts";
 import { decodeText, FileFault } from "../protocol/files/text.ts";
-import { findCurrencyBeside, listCurrenciesIn, TableCurrencies } from "../protocol/tableCurrencies.ts";
+import {
+  classifyTitle,
+  findCurrencyBeside,
+  listCurrenciesIn,
+  listCurrenciesInCell,
+  SETTING_TITLE,
+  TableCurrencies,
+} from "../protocol/tableCurrencies.ts";
+import { parseScaled } from "../protocol/units.ts";
 import type { InvoiceRow } from "./repeatedInvoices.ts";
 
 // Exports of accounting programs say beside an amount what it is: its currency, its scale, or that the document is void or
 // a credit note. Such a row must not count at its face value, and nothing here converts it.
 
-/** A cell beside an amount. */
-interface Cell {
-  /** Its column's title, as `plainName` writes it. */
+interface Column {
+  readonly place: number;
+  /** As the file has it. */
+  readonly shown: string;
+  /** As `plainName` writes it. */
   readonly title: string;
   readonly titleCurrencies: readonly string[];
+  readonly kind: ReturnType<typeof classifyTitle>;
+  /** Whether the amounts, the lots, the numbers or the sellers are read from it. */
+  readonly isRead: boolean;
+  /** The rule that judges its every cell. */
+  readonly own: Rule | undefined;
+}
+
+/** A cell beside an amount. */
+interface Cell {
   readonly text: string;
-  readonly isNegative: boolean;
+  /** The text as `plainName` writes it. */
+  readonly word: string;
+  /** The row's amount. */
+  readonly assets: bigint;
 }
 
 interface Rule {
@@ -21,7 +44,7 @@ interface Rule {
   readonly titles?: RegExp;
   readonly allows?: (text: string) => boolean;
   /** Whether a cell of any column breaks the rule. */
-  readonly isBroken?: (cell: Cell) => boolean;
+  readonly isBroken?: (column: Column, cell: Cell) => boolean;
   readonly remedy: string;
 }
 
@@ -34,19 +57,28 @@ const KIND_TITLE = /type$|kind$|^(?:dc|drcr|debitcredit|sign|side|document|trans
 const YES = /^(?:y|yes|true|x|1|ja|はい)$/;
 const ZERO = /^(?:[^\p{L}1-9]*|no?|false|none)$/iu;
 const ONE = /^1(?:[.,]0+)?$/;
+const RATE_TITLE = /(?:exch(?:ange)?|^ex|fx|curr(?:ency)?|conv(?:ersion)?)rate|kursf?$|為替|(?:^|換算)レート|汇率/;
+const CONVERTED_TITLE = /equivalent|converted|foreignamount|gegenwert|換算/;
 
-function makeRules(own: OwnCurrency, converting: string): Rule[] {
-  const isForeign = (text: string | undefined) => text !== undefined && !own.isNamedBy(text);
+/** Whether a cell has a number that is not the row's amount in any reading. */
+function isOtherAmount({ text, assets }: Cell, decimalCount: number): boolean {
+  const number = text.replace(findCurrencyBeside(text) ?? "", "").replace(/^\((.*)\)$|^(.*)-$/, "-$1$2");
+  const { first, second } = decimalReadings(number);
+  const readings = [first, second].filter((one) => one !== undefined);
+  return readings.length > 0 && readings.every((one) => parseScaled(one, decimalCount) !== assets);
+}
+
+function makeRules(isForeign: (text: string) => boolean, converting: string, decimalCount: number): Rule[] {
   return [
     {
-      titles: /^(?:exchange|fx|currency|conversion)rate$|^(?:wechsel)?kurs$|為替/,
+      titles: RATE_TITLE,
       allows: (text) => ONE.test(text),
       remedy: `${converting}, and then empty this cell`,
     },
     {
       titles: /^(?:scale|multiplier|factor)$/,
       allows: (text) => ONE.test(text),
-      isBroken: ({ title, text }) =>
+      isBroken: ({ title }, { text }) =>
         /units?$|^amountsin$|単位/.test(title) && (SCALE.test(text) || /^10{2,}$|^[km]$/i.test(text)),
       remedy: "write the amount out in whole units, and then empty this cell",
     },
@@ -61,80 +93,91 @@ function makeRules(own: OwnCurrency, converting: string): Rule[] {
       remedy: "give what was credited as a negative amount in a row of its own, and then empty this cell",
     },
     {
-      isBroken: ({ title, text }) =>
-        VOID.test(plainName(text)) || (VOID.test(title.replace(/^is/, "")) && YES.test(plainName(text))),
+      isBroken: ({ title }, { word }) => VOID.test(word) || (YES.test(word) && VOID.test(title.replace(/^is/, ""))),
       remedy: "delete the row, because only a valid invoice supports a cost",
     },
     {
-      isBroken({ title, text, isNegative }) {
-        const word = plainName(text);
+      isBroken({ title }, { word, assets }) {
         const isCredit = KIND_TITLE.test(title) && (CREDIT.test(word) || /^(?:c|cr|credit|return)$/.test(word));
         const isNamed = word.replace(CREDIT, "") === "" && word !== "";
-        return !isNegative && (isCredit || isNamed || (CREDIT.test(title) && YES.test(word)));
+        return assets > 0n && (isCredit || isNamed || (CREDIT.test(title) && YES.test(word)));
       },
       remedy: "give a credit note as a negative amount",
     },
     {
       // A tax or a net amount in another currency shows that the invoice is in it.
-      isBroken: ({ text, titleCurrencies }) =>
-        isForeign(findCurrencyBeside(text)) ||
-        (/^[^\p{L}]*[1-9][^\p{L}]*$/u.test(text) && titleCurrencies.some(isForeign)),
+      isBroken: ({ titleCurrencies }, { text }) =>
+        titleCurrencies.some(isForeign) && /^[^\p{L}]*[1-9][^\p{L}]*$/u.test(text),
       remedy: `${converting}, and then empty this cell`,
+    },
+    {
+      isBroken({ title, kind, own }, cell) {
+        if (own !== undefined || (kind === undefined && !CONVERTED_TITLE.test(title))) return false;
+        // A currency's number in ISO 4217 is no amount.
+        return !(kind === "currencies" && /^\d{1,3}$/.test(cell.text)) && isOtherAmount(cell, decimalCount);
+      },
+      remedy: `it differs from the amount, so ${converting}, and then empty this cell`,
     },
   ];
 }
 
 /**
- * Throws a `FileFault` for the first row that is not a plain amount of the token. Of the table's rows, only `rows` count.
- * Returns the places of the columns whose every cell was judged.
+ * Throws a `FileFault` for a row that is not a plain amount of the token. `rows` are those that count; the others, such
+ * as totals, must only name no other currency. Returns the places of the columns whose every cell was judged.
  */
 export function requirePlainAmounts(
   bytes: Uint8Array,
-  columns: ColumnNames,
+  names: ColumnNames,
   rows: readonly InvoiceRow[],
   currency: OwnCurrency,
+  decimalCount: number,
 ): number[] {
   const converting = `give the amount in ${currency.symbol || "the settlement token"}`;
-  const rules = makeRules(currency, converting);
-  const named = new TableCurrencies(bytes, columns);
+  const isForeign = (text: string) => !currency.isNamedBy(text);
+  const rules = makeRules(isForeign, converting, decimalCount);
   const amounts = new Map(rows.map(({ line, assets }) => [line, assets]));
-  let others: { place: number; shown: string; title: string; titleCurrencies: string[]; own: Rule | undefined }[] = [];
-  readTable(bytes, columns, (cells, line, titles) => {
+
+  function findRemedy(column: Column, text: string, assets: bigint | undefined): string | undefined {
+    const currencies = assets === undefined && isPlainCurrency(text) ? [text] : listCurrenciesInCell(text);
+    if (currencies.some(isForeign)) return `${converting}, and then take the currency out of this cell`;
+    if (assets === undefined || column.isRead) return undefined;
+    if (column.own?.allows?.(text) === false) return column.own.remedy;
+    const cell = { text, word: plainName(text), assets };
+    return rules.find((rule) => rule.isBroken?.(column, cell))?.remedy;
+  }
+
+  let columns: Column[] = [];
+  const named = new TableCurrencies(bytes, names, (cells, line, titles) => {
     if (titles !== undefined) {
       const odd = decodeText(bytes)
         .split(/\r\n?|\n/, line - 1)
         .findIndex((heading) => SCALE.test(heading));
       if (odd !== -1)
         throw new FileFault(`this heading names a scale; ${converting} in each row, and delete the heading`, odd + 1);
-      others = titles.flatMap((shown, place) => {
+      columns = titles.flatMap((shown, place) => {
+        // Letters in an invoice's number are no currency.
+        if (cells[place] === "invoice") return [];
         const title = plainName(shown);
-        const own = rules.find((rule) => rule.titles?.test(title));
-        if (Object.hasOwn(columns, cells[place]!)) return [];
         return {
           place,
           shown: shown || `#${place + 1}`,
           title,
-          titleCurrencies: listCurrenciesIn(shown.toUpperCase()),
-          own,
+          titleCurrencies: [shown, shown.toUpperCase()].flatMap(listCurrenciesIn),
+          kind: classifyTitle(shown),
+          isRead: Object.hasOwn(names, cells[place]!),
+          own: SETTING_TITLE.test(title) ? undefined : rules.find((rule) => rule.titles?.test(title)),
         };
       });
+      return;
     }
-    const assets = amounts.get(line);
-    if (assets === undefined) return true;
-    named.requireOwn(line, currency, converting);
-    for (const { place, shown, title, titleCurrencies, own } of others) {
-      const text = (cells[place] ?? "").normalize("NFKC");
-      if (text === "") continue;
-      const cell = { title, titleCurrencies, text, isNegative: assets <= 0n };
-      const broken = own?.allows?.(text) === false ? own : rules.find((rule) => rule.isBroken?.(cell));
-      if (broken === undefined) continue;
-      const found = `the column ${shown.slice(0, 40)} has ${JSON.stringify(text.slice(0, 40))}`;
-      throw new FileFault(
-        `${found}, so this row is not a plain amount of the settlement token; ${broken.remedy}`,
-        line,
-      );
+    for (const column of columns) {
+      const text = (cells[column.place] ?? "").normalize("NFKC");
+      const remedy = text === "" ? undefined : findRemedy(column, text, amounts.get(line));
+      if (remedy === undefined) continue;
+      const found = `the column ${column.shown.slice(0, 40)} has ${JSON.stringify(text.slice(0, 40))}`;
+      throw new FileFault(`${found}, so this row is not a plain amount of the settlement token; ${remedy}`, line);
     }
-    return true;
   });
-  return [...named.places, ...others.flatMap(({ place, own }) => (own === undefined ? [] : place))];
+  for (const { line } of rows) named.requireOwn(line, currency, converting);
+  return [...named.places, ...columns.flatMap(({ place, own }) => (own === undefined ? [] : place))];
 }

@@ -66,12 +66,14 @@ export function readInvoices(files: readonly InvoiceFile[], decimalCount: number
     const columns = { ...COLUMNS, "own amount": listAmountTitles(own) };
     const records = new Records<Column>(list.bytes, columns, MAX_ROW_COUNT);
     const rows = readRows(records, decimalCount, own);
-    const twins = refuseRepeats(rows);
-    if (twins.length > 0)
-      records.note(
-        `only the seller tells these rows apart, so check that each is an invoice of its own: line ${someOf(twins)}`,
-      );
-    records.markUsed(requirePlainAmounts(list.bytes, columns, rows, own));
+    const { twins, lookalikes } = refuseRepeats(rows);
+    for (const [cause, pairs] of [
+      ["only the seller tells these rows apart", twins],
+      ["these rows have equal amounts and similar numbers", lookalikes],
+    ] as const)
+      if (pairs.length > 0)
+        records.note(`${cause}, so check that each is an invoice of its own: line ${someOf(pairs)}`);
+    records.markUsed(requirePlainAmounts(list.bytes, columns, rows, own, decimalCount));
     const sums = new Map<bigint, bigint>();
     for (const { lot, assets } of rows) sums.set(BigInt(lot), (sums.get(BigInt(lot)) ?? 0n) + assets);
     return { hash, fileCount: hashes.length, sums, notes: records.notes().map((text) => `${list.name}: ${text}`) };

@@ -3,7 +3,7 @@ import { stringify } from "csv-stringify/sync";
 import { readAtMost } from "../base/boundedFile.ts";
 import { Failure, messageOf } from "../base/failure.ts";
 import { MARKETS, type CurrencyCode } from "../model/deal/markets.ts";
-import { describeCurrency, type OwnCurrency } from "../protocol/currencyNames.ts";
+import { describeCurrency } from "../protocol/currencyNames.ts";
 import { withoutFormulas } from "../protocol/files/cellText.ts";
 import { serialOf } from "../protocol/files/readings.ts";
 import { Records, someOf, type Units } from "../protocol/files/records.ts";
@@ -106,7 +106,7 @@ export function entriesIn(bytes: Uint8Array, fleet: readonly Host[], declared: D
   const powers = table.numbers("watts", WATTS);
   const costs: Record<string, number[]> = {};
   const named = new TableCurrencies(bytes, COLUMNS);
-  const owns: Record<string, OwnCurrency> = {};
+  const owns = loans.map(({ currency }) => describeCurrency(currency));
   const formerMs = ids.map((id) => Date.parse(unlisted.get(id.toLowerCase())?.commissioned ?? ""));
   const [days, pledges] = [table.days("commissioned", { formerMs }), table.texts("pledged")];
   const doubts: { name: string; text: string }[] = [];
@@ -132,9 +132,10 @@ export function entriesIn(bytes: Uint8Array, fleet: readonly Host[], declared: D
     const loan = findLoan(present, cell("lender")) ?? findLoan(loans, cell("lender"));
     if (isPledged && loan === undefined)
       throw wrong("lender", `${loans.map(loanText).join(" or ")}; monitor init --add-lender adds another`);
-    const { currency, loanId } = loan ?? loans[0]!;
-    const own = (owns[currency] ??= describeCurrency(currency));
-    named.requireOwn(table.lines[row]!, own, `give the cost in ${currency}, the loan's --currency`);
+    const fits = (_: unknown, at: number) => named.findOther(table.lines[row]!, owns[at]!, owns) === undefined;
+    const { currency, loanId } = loan ?? loans.find(fits) ?? loans[0]!;
+    const own = owns.find(({ symbol }) => symbol === currency)!;
+    named.requireOwn(table.lines[row]!, own, `give the cost in ${currency}, the loan's --currency`, owns);
     const cost = (costs[currency] ??= table.numbers("cost_per_gpu", unitsOf(currency)))[row]!;
     const watts = Math.round(powers[row]!);
     const dayAt = days[row]!;

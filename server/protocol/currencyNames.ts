@@ -1,19 +1,24 @@
 // Recognises a currency as people and accounting programs write it: by its code, its sign or its name.
 
 const CODES = Intl.supportedValuesOf("currency");
-/** The codes that mean a currency wherever they stand. Others, such as AMD, MAD and ALL, are also names and words. */
+/** The codes that mean a currency in any text, if they are in upper case. */
 const PLAIN_CODES = new Set(
   `USD EUR GBP JPY CAD AUD NZD CHF CNY CNH RMB HKD SGD TWD NTD KRW INR SEK NOK DKK ISK PLN CZK HUF BGN RUB UAH KZT BRL MXN CLP
   AED SAR QAR KWD ILS EGP NGN ZAR THB MYR IDR VND PKR PHP TRY RON RSD COP ARS KES BHD OMR JOD`.split(/\s+/),
 );
+/** The codes that are also words, makers, people or places. */
+const WORD_CODES = /^(?:ALL|AMD|BAM|BOB|BSD|COP|CUP|CVE|GEL|KGS|MAD|MOP|PEN|PHP|RON|RUB|SOS|SVC|TOP|TRY)$/i;
+/** The names that several currencies have, or that people have too. */
+const LOOSE_NAME =
+  /^(?:pound|sterling|peso|franc|franken|rand|won|yuan|kron(?:a|e|or|er)|dirham|riyal|shekel|lira|ruble|baht|ringgit)s?$/i;
 const LANGUAGES = ["en", "de", "fr", "es", "ja"];
 /** The names that `Intl` does not know. */
 const OTHER_NAMES: Readonly<Record<string, readonly string[]>> = {
   USD: ["US$", "$US", "dollar", "United States dollar", "ドル", "USドル", "美元"],
-  JPY: ["yen", "円", "JP¥"],
+  JPY: ["yen", "円", "円建", "円建て", "JP¥"],
   GBP: ["sterling", "pound sterling"],
   CHF: ["Franken", "SFr"],
-  CNY: ["RMB", "CNH", "yuan", "renminbi", "元", "人民币"],
+  CNY: ["RMB", "CNH", "yuan", "renminbi", "元", "人民币", "人民币元"],
   TWD: ["NTD"],
   KRW: ["원"],
   INR: ["rupee"],
@@ -52,6 +57,19 @@ export function findCurrency(text: string): string | undefined {
 /** Whether a word can hardly mean anything but a currency, or thousands or millions of one, as TEUR does. */
 export function isPlainCurrency(word: string): boolean {
   return PLAIN_CODES.has(word) || /^[TkKmM](?:USD|EUR|CHF|GBP|JPY)$/.test(word) || SIGN.test(word);
+}
+
+/** Whether a whole text is a currency's code, sign or name, and is rarely anything else. */
+export function isClearCurrency(text: string): boolean {
+  if (isPlainCurrency(text) || /^(?:Ft|kr|Fr)\.?$/.test(text)) return true;
+  if (text.length > 40 || WORD_CODES.test(text) || LOOSE_NAME.test(text)) return false;
+  return findCurrency(text) !== undefined;
+}
+
+/** Whether a text is a currency where one is expected: beside a number, or after "in". */
+export function isLikelyCurrency(text: string): boolean {
+  const isCode = CODES.includes(text) && !/^(?:ALL|AMD|KGS|MAD)$/.test(text);
+  return isCode || isClearCurrency(text) || LOOSE_NAME.test(text);
 }
 
 /** The currency in which amounts are expected. */

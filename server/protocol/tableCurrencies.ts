@@ -1,5 +1,5 @@
-import { findCurrency, isPlainCurrency, type OwnCurrency } from "./currencyNames.ts";
-import { readTable, unitInTitle, type ColumnNames } from "./files/table.ts";
+import { findCurrency, isClearCurrency, isLikelyCurrency, isPlainCurrency, type OwnCurrency } from "./currencyNames.ts";
+import { readTable, unitInTitle, type ColumnNames, type TakeRow } from "./files/table.ts";
 import { decodeText, FileFault } from "./files/text.ts";
 
 // Exports often give the currency apart from the amounts: in a heading above the table, or in a column of its own. Every
@@ -14,16 +14,19 @@ const CURRENCY_TITLE = new RegExp(
 );
 /** A column such as "Amount in local currency" or "Currency rate" has numbers that are no currency's number. */
 const FIGURE_TITLE = /amount|amt|total|value|price|cost|rate|betrag|kurs|montant|importe|金額|レート/i;
-/** Under these titles, AMD is a maker and MAD is Madrid. */
-const NAME_TITLE =
-  /maker|manufactur|mfr|brand|make$|vendor|supplier|seller|provider|hersteller|メーカー|gpu|chip|cpu|product|item|model|site|location|region|zone|city|data.?cent|standort|^dc$|name$|owner|approve|by$|tax|vat|type$|category|class|dep(?:t|artment)|project/i;
+/** A column such as "Currency type" or "Exchange rate date" has neither currencies nor rates. */
+export const SETTING_TITLE = /(?:type?|date|datum|precision|source)\W*$/i;
+/** Under these titles, a code is a place's: PHP is an airport. */
+const PLACE_TITLE = /^(?:site|location|region)$/i;
 const NOTHING = /^(?:[^\p{L}\p{Sc}1-9]*|n\/?a|no|none|null|false)$/iu;
 const NUMBER = /^[-−(]*\d[\d.,'’ ]*|[-−]?\d[\d.,'’ ]*\)?$/;
 const LABELLED = new RegExp(`(?:${CURRENCY_WORD})\\p{L}*(?: code| key)?"?\\s*[:=,;\\t][\\s",;]*([^",;\\t)]+)`, "giu");
-const INTRODUCED = new RegExp(
-  `(?:(?<!\\p{L})(?:in|en|em) |(?:${CURRENCY_WORD}) |[(\\[:])(?= ?([^",;\\t()\\]:]{1,40}))`,
-  "giu",
-);
+const INTRODUCTION = new RegExp(`(?<!\\S)(?:in|en|em|are|${CURRENCY_WORD})(?!\\S)`, "iu");
+const PHRASE_END = /[",;\t()[\]:|/、。]| [-–] /;
+/** In free text, a code counts unless it begins a name or a number, as in "NOK Corporation" and "SAR-200". */
+const CODE_IN_TEXT = /(?<![\p{L}\d])[A-Z]{3}(?![\p{L}\d]| \p{L}|-[\p{L}\d])/gu;
+/** What a price is for, as in "EUR/MWh". */
+const PER_UNIT = / ?(?:\/| per ) ?(?:[km]wh|gpu.{0,5}|h|hr|hour)$/i;
 /** More different values than this are no currencies. */
 const MAX_VALUE_COUNT = 200;
 
@@ -35,67 +38,107 @@ export interface NamedCurrency {
   readonly title?: string;
 }
 
+/** The currencies after a word such as "in", and with `isHeading` those that end a phrase. */
+function listPhrasedCurrencies(text: string, isHeading: boolean): string[] {
+  return text.split(PHRASE_END).flatMap((phrase) => {
+    if (!isHeading && !INTRODUCTION.test(phrase)) return [];
+    const words = phrase.match(/[^\s_\p{sc=Hiragana}]+/gu)?.map((word) => word.replace(/\.$/, "")) ?? [];
+    const namesAt = (at: number) => [3, 2, 1].map((count) => words.slice(at, at + count).join(" "));
+    const introduced = words.flatMap((word, at) =>
+      INTRODUCTION.test(word) ? (namesAt(at + 1).find(isLikelyCurrency) ?? []) : [],
+    );
+    const last = isHeading ? [3, 2, 1].map((count) => words.slice(-count).join(" ")).find(isClearCurrency) : undefined;
+    return last === undefined ? introduced : [...introduced, last];
+  });
+}
+
 /** The currencies in a heading or a title, such as "Amounts in euros", "Currency: Ft" and "Net (HUF)". */
 export function listCurrenciesIn(heading: string): string[] {
   const text = heading.normalize("NFKC");
   const words = text.match(/[a-z]{0,3}\p{Sc}|[a-z]+/giu) ?? [];
-  const labelled = [...text.matchAll(LABELLED)].map(([, name]) =>
-    name!.trim().replace(/(?<=^[A-Z]{3,4}) .*| {2}.*| [-|] .*/, ""),
-  );
-  const introduced = [...text.matchAll(INTRODUCED)].flatMap(([, phrase]) => {
-    const parts = phrase!.trim().split(" ");
-    const isName = (name: string) =>
-      findCurrency(name) !== undefined &&
-      (!/^[a-z]{3}\W*$/i.test(name) ||
-        isPlainCurrency(name.toUpperCase()) ||
-        /^(?:yen|(?!AMD|MAD|ALL)[A-Z]{3})/.test(name));
-    return [3, 2, 1].map((count) => parts.slice(0, count).join(" ")).find(isName) ?? [];
-  });
-  return [...words.filter(isPlainCurrency), ...labelled.filter((name) => !NOTHING.test(name)), ...introduced];
+  const labelled = [...text.matchAll(LABELLED)]
+    .map(([, name]) => name!.trim().replace(/(?<=^[A-Z]{3,4}) .*| {2}.*| [-|] .*/, ""))
+    // "All" is a report's filter.
+    .filter((name) => !NOTHING.test(name) && name !== "All")
+    .map((name) => name.replace(PER_UNIT, ""));
+  // A bracket introduces a currency as "in" does.
+  const phrased = listPhrasedCurrencies(text.replace(/[([]/g, "(in "), true);
+  return [...words.filter(isPlainCurrency), ...labelled, ...phrased];
 }
 
-/** The currency beside the number in a cell such as "1,200 HUF". */
+/** A cell such as "1,200 HUF" without its number, if the rest is a currency. */
 export function findCurrencyBeside(cell: string): string | undefined {
   const rest = cell.replace(NUMBER, "").trim();
-  return rest !== cell && isPlainCurrency(rest) ? rest : undefined;
+  return rest !== cell && rest !== "" && isLikelyCurrency(rest) ? rest : undefined;
+}
+
+/** The currencies in a cell such as "1,200 HUF", "Accounts Payable - JPY" and "Billed in euros". */
+export function listCurrenciesInCell(cell: string): string[] {
+  if (!/[\p{L}\p{Sc}]/u.test(cell)) return [];
+  const beside = findCurrencyBeside(cell);
+  if (beside !== undefined) return [beside];
+  // A code alone is judged with its whole column.
+  if (!/[^\p{L}]/u.test(cell)) return [];
+  return [...(cell.match(CODE_IN_TEXT) ?? []).filter(isPlainCurrency), ...listPhrasedCurrencies(cell, false)];
+}
+
+/** What a title with a word for currency announces: the currencies themselves, or figures in one. */
+export function classifyTitle(title: string): "currencies" | "figures" | undefined {
+  const text = title.normalize("NFKC").replace(/(?<=[a-z])(?=Cur)/, " ");
+  if (!CURRENCY_TITLE.test(text) || SETTING_TITLE.test(text)) return undefined;
+  return FIGURE_TITLE.test(text) ? "figures" : "currencies";
 }
 
 /** Collects the cells of one column that name a currency. */
 function openColumn(title: string) {
-  const isTitled = CURRENCY_TITLE.test(title.normalize("NFKC").replace(/(?<=[a-z])(?=Cur)/, " "));
-  const hasNumericCodes = !FIGURE_TITLE.test(title);
+  const kind = classifyTitle(title);
+  const isPlace = PLACE_TITLE.test(title);
   const found: NamedCurrency[] = [];
   const [currencies, others] = [new Set<string>(), new Set<string>()];
+  let hasFigures = kind === "figures";
   return {
-    isTitled,
-    add(text: string, line: number): void {
-      if (NOTHING.test(text)) return;
-      if (isTitled) {
-        const isNamed = /[\p{L}\p{Sc}]/u.test(text) || (hasNumericCodes && /^\d{1,3}$/.test(text));
-        if (isNamed) found.push({ text: findCurrencyBeside(text) ?? text, line, title });
-      } else if (currencies.has(text) || (!others.has(text) && text.length <= 40 && findCurrency(text) !== undefined)) {
+    isTitled: kind !== undefined,
+    /** Whether each cell was empty or counted as a currency. */
+    isJudged: () => kind !== undefined && !hasFigures,
+    add(cell: string, line: number): void {
+      if (isPlace || NOTHING.test(cell)) return;
+      const text = cell.replace(PER_UNIT, "");
+      if (kind !== undefined) {
+        const beside = findCurrencyBeside(text);
+        const isNamed = /[\p{L}\p{Sc}]/u.test(text) || (kind === "currencies" && /^\d{1,3}$/.test(text));
+        if (isNamed) found.push({ text: beside ?? text, line, title });
+        hasFigures ||= !isNamed || beside !== undefined;
+      } else if (currencies.has(text) || (!others.has(text) && mayBeCurrency(text, others.size))) {
         currencies.add(text);
         found.push({ text, line, title });
       } else if (others.size < MAX_VALUE_COUNT) others.add(text);
     },
-    /** Under any title, a column names currencies if most of its values do. */
+    /** Under any title, a column names currencies if most of its values can and one clearly does. */
     list(): NamedCurrency[] {
-      const isWhole = isTitled || (currencies.size > others.size && !NAME_TITLE.test(title));
+      const isWhole = kind !== undefined || (currencies.size > others.size && [...currencies].some(isClearCurrency));
       return isWhole ? found : found.filter(({ text }) => isPlainCurrency(text));
     },
   };
 }
 
+/** Among very many other values, only a plain code or sign can count. */
+function mayBeCurrency(text: string, otherCount: number): boolean {
+  if (otherCount >= MAX_VALUE_COUNT) return isPlainCurrency(text);
+  return isClearCurrency(text) || (text.length <= 40 && findCurrency(text) !== undefined);
+}
+
 /** What a table says of its currencies outside the cells and units that its reader uses. */
 export class TableCurrencies {
-  /** The places of the columns that are titled as currencies. */
+  /** The places of the columns that are titled as currencies and have nothing else. */
   readonly places: readonly number[];
   readonly #headings: NamedCurrency[] = [];
   readonly #byLine: ReadonlyMap<number, readonly NamedCurrency[]>;
 
-  constructor(bytes: Uint8Array, names: ColumnNames) {
+  /** `see` is shown every row, which spares its reader another pass over the file. */
+  constructor(bytes: Uint8Array, names: ColumnNames, see?: (...row: Parameters<TakeRow>) => void) {
     let columns: ({ place: number } & ReturnType<typeof openColumn>)[] = [];
     readTable(bytes, names, (cells, line, titles) => {
+      see?.(cells, line, titles);
       if (titles === undefined) {
         for (const column of columns) column.add((cells[column.place] ?? "").normalize("NFKC"), line);
         return true;
@@ -110,9 +153,9 @@ export class TableCurrencies {
       columns = titles
         .map((title, place) => ({ place, ...openColumn(title || `#${place + 1}`) }))
         .filter(({ place, isTitled }) => isTitled || !Object.hasOwn(names, cells[place]!));
-      return columns.length > 0;
+      return columns.length > 0 || see !== undefined;
     });
-    this.places = columns.flatMap(({ place, isTitled }) => (isTitled ? place : []));
+    this.places = columns.flatMap(({ place, isJudged }) => (isJudged() ? place : []));
     this.#byLine = Map.groupBy(
       columns.flatMap((column) => column.list()),
       ({ line }) => line,
@@ -124,9 +167,20 @@ export class TableCurrencies {
     return [...this.#headings, ...(this.#byLine.get(line) ?? [])];
   }
 
-  /** Throws a `FileFault` if a heading or this row names another currency. `remedy` says what the row must have. */
-  requireOwn(line: number, own: OwnCurrency, remedy: string): void {
-    const other = this.listAt(line).find(({ text }) => !own.isNamedBy(text));
+  /**
+   * The first place in the headings or this row that names another currency. If other rows are in the currencies
+   * `besides`, the headings may name those along with `own`.
+   */
+  findOther(line: number, own: OwnCurrency, besides: readonly OwnCurrency[] = []): NamedCurrency | undefined {
+    const headed = this.#headings.some(({ text }) => own.isNamedBy(text)) ? besides : [];
+    return this.listAt(line).find(
+      ({ text, title }) => !own.isNamedBy(text) && (title !== undefined || !headed.some((one) => one.isNamedBy(text))),
+    );
+  }
+
+  /** Throws a `FileFault` for what `findOther` finds. `remedy` says what the row must have. */
+  requireOwn(line: number, own: OwnCurrency, remedy: string, besides?: readonly OwnCurrency[]): void {
+    const other = this.findOther(line, own, besides);
     if (other === undefined) return;
     const shown = JSON.stringify(other.text.slice(0, 40));
     throw new FileFault(

@@ -59,9 +59,9 @@ export function readPrices(bytes: Uint8Array, gpuCount: number, note?: (text: st
     throw new FileFault(
       `no mode has a price; add a column compute, mining, demand_response, day_ahead or real_time (${table.notes().join("; ") || "there is no other column"})`,
     );
-  if (currencies.size > 1)
-    throw new FileFault(`the prices are in ${someOf([...currencies])}; give all in one currency`);
-  for (const currency of currencies)
+  const codes = resolveDollarSign(currencies);
+  if (codes.length > 1) throw new FileFault(`the prices are in ${someOf(codes)}; give all in one currency`);
+  for (const currency of codes)
     if (currency !== "USD") table.note(`all prices count as ${currency}, and so do the results and --switch-cost`);
 
   let before: number | undefined;
@@ -103,13 +103,20 @@ export function readPrices(bytes: Uint8Array, gpuCount: number, note?: (text: st
   return priced;
 }
 
-/** The codes of the currencies that a heading or a column of their own names. */
+/** The codes of the currencies that a heading or a column of their own names. A bare `$` stays as it is. */
 function listNamedCurrencies(table: Records<Column>, named: TableCurrencies): Set<string> {
   table.markUsed(named.places);
   const usual = ["USD", "EUR", "GBP", "JPY"].map(describeCurrency);
   const texts = new Set(table.lines.flatMap((line) => named.listAt(line).map(({ text }) => text)));
   const codeOf = (text: string) => usual.find((one) => one.isNamedBy(text))?.symbol ?? findCurrency(text) ?? text;
-  return new Set([...texts].map(codeOf));
+  return new Set([...texts].map((text) => (text === "$" ? text : codeOf(text))));
+}
+
+/** A bare `$` is the one dollar that the table names, or else the US dollar. */
+function resolveDollarSign(currencies: ReadonlySet<string>): string[] {
+  const named = [...currencies].filter((one) => one !== "$");
+  if (named.length === 1 && describeCurrency(named[0]!).isNamedBy("$")) return named;
+  return [...new Set([...currencies].map((one) => (one === "$" ? "USD" : one)))];
 }
 
 /** The whole hours of the table, in order. Its rows may be in any order, and may be named by their end. */
@@ -151,9 +158,14 @@ function hoursIn(table: Records<Column>): Hour[] {
 /** The numbers of a column; undefined where a field is empty. */
 function numbersIn(table: Records<Column>, name: Column, currencies: Set<string>): (number | undefined)[] {
   const texts = table.texts(name);
-  const units =
-    name === "allocated" ? oneUnit("GPUs", /^gpus?$/i) : pricesPer(name === "compute" ? "GPU-hour" : "MWh", currencies);
-  return table.numbers(name, units).map((number, at) => {
+  const per = name === "compute" ? "GPU-hour" : "MWh";
+  const units = name === "allocated" ? oneUnit("GPUs", /^gpus?$/i) : pricesPer(per, currencies);
+  const factorOf = (unit: string) => {
+    if (name === "allocated" || !unit.startsWith("$")) return units.factorOf(unit);
+    currencies.add("$");
+    return pricesPer(per).factorOf(unit);
+  };
+  return table.numbers(name, { ...units, factorOf }).map((number, at) => {
     if (texts[at] === "") return undefined;
     if (Math.abs(number) <= MAX_USD) return number;
     const remedy = `enter a number up to ${MAX_USD}, in ${units.usual}`;

@@ -66,11 +66,26 @@ describe("an auditor's invoices", () => {
 
     it("are refused in any spelling of the seller, and never with the advice to add them up", () => {
       for (const seller of ["SOCIETE  EXEMPLE", "Société Exemple, S.A.", "株式会社Société Exemple", "Exemple", ""])
-        expect(() => readRows("7;Société Exemple;500", `7;${seller};500`), seller)
-          .to.throw(REPEATED)
-          .with.property("message")
-          .that.contains("keep one row")
-          .and.does.not.match(/\bsum\b|\badd/);
+        for (const amount of [500, 420])
+          expect(() => readRows("7;Société Exemple;500", `7;${seller};${amount}`), seller)
+            .to.throw(REPEATED)
+            .with.property("message")
+            .that.contains("keep one row")
+            .and.does.not.match(/\bsum\b|\badd/);
+    });
+
+    it("count with a note if they may be instalments of one amount", () => {
+      for (const pair of [
+        ...[" (2)", "-1", "/2025", " R1"].map((end) => ["INV-0117", `INV-0117${end}`]),
+        ["5105600117", "5105600117 2025"],
+        ["INV-2025-0117", "INV-25-0117"],
+      ])
+        for (const [one, other] of [pair, pair.toReversed()]) {
+          const { sums, notes } = readRows(`${one};One;500`, `${other};One;500`);
+          expect(sums.get(4n)).to.equal(1_000_000_000n);
+          expect(notes.join(), other).to.match(/similar numbers.*: line 2 and 3$/);
+          expect(readRows(`${one};One;500`, `${other};One;420`).notes).to.deep.equal([]);
+        }
     });
 
     it("count if they are different invoices of one amount", () => {
@@ -133,7 +148,7 @@ describe("an auditor's invoices", () => {
       for (const rows of ["HUF", "huf", "TRY", "€", "CA$", "euros", "Canadian dollars", "円"].flatMap(listsIn))
         expect(() => sumOf("USDC", ...rows), rows.join(" ")).to.throw(/^list\.csv/);
       expect(() => sumOf("USDC", "Beträge in TEUR", "lot,invoice,amount", "4,A,1")).to.throw('currency "TEUR"');
-      for (const cell of ["HUF - Forint", "AMD"])
+      for (const cell of ["HUF - Forint", "UYU", "PHP"])
         expect(() => sumOf("USDC", "lot,invoice,amount,K2", `4,A,1,${cell}`)).to.throw(`the column K2 has "${cell}"`);
       for (const rows of listsIn("$")) expect(() => sumOf("JPYC", ...rows), rows.join(" ")).to.throw(/^list\.csv/);
     });
@@ -159,10 +174,70 @@ describe("an auditor's invoices", () => {
     it("are refused if another amount shows that theirs is not the token's", () => {
       for (const [title, cell] of [
         ["Tax (HUF)", "20"],
+        ["Tax (PEN)", "20"],
         ["Gross", "120 HUF"],
         ["Amount (USD)", "0.27"],
+        ["Amount (Foreign Currency)", "840"],
+        ["Amount (Foreign Currency)", "$0.27"],
+        ["Amount in local currency", "15000"],
+        ["Amount in doc. curr.", '"15,000.00"'],
+        ["USD equivalent", "0.27"],
+        ["Converted amount USD", "0.27"],
+        ...['"900,000円"', "6000 Ft", "6000 zł", "6000 Euro"].map((tax) => ["Tax", tax]),
       ])
         expect(() => sumOf("USDC", `lot,invoice,amount,${title}`, `4,A,100,${cell}`), title).to.throw("list.csv:2:");
+    });
+
+    it("are refused with a rate other than 1", () => {
+      const titles = ["Currency exchange rate", "Exch. Rate", "Exchange rate (to USD)", "Eff.exchange rate"];
+      for (const title of [...titles, "KURSF", "Umrechnungskurs", "換算レート"]) {
+        const sumAt = (rate: string) => sumOf("USDC", `lot,invoice,amount,${title}`, `4,A,1,${rate}`);
+        expect(() => sumAt("150"), title).to.throw(`list.csv:2: the column ${title} has "150"`);
+        expect(sumAt("1.00000"), title).to.equal(1_000_000n);
+      }
+    });
+
+    it("are refused if a unit, an account, a name, a memo or a total names another", () => {
+      for (const [title, cell] of [
+        ["Unit", "Ft"],
+        ["Unit", "kr"],
+        ["Account", "Accounts Payable (A/P) - JPY"],
+        ["Vendor", "Acme GmbH (EUR)"],
+        ["Memo", "Amount in JPY"],
+      ])
+        expect(() => sumOf("USDC", `lot,invoice,amount,${title}`, `4,A,1,${cell}`), cell).to.throw(
+          `list.csv:2: the column ${title} has "${cell}"`,
+        );
+      const withTotal = (total: string) => sumOf("USDC", "lot,invoice,amount", "4,A,1", `Total,,${total}`);
+      expect(() => withTotal("EUR 1")).to.throw('list.csv:3: the column amount has "EUR 1"');
+      expect(withTotal("USD 1")).to.equal(1_000_000n);
+      expect(() => sumOf("USDC", "lot,invoice,amount,K2", "4,A,1,USD", "4,B,1,MAD")).to.throw('K2 has "MAD"');
+    });
+
+    it("are refused under a heading that names another in words", () => {
+      const headings = ["単位 円", "日本円", "单位：人民币元", "All amounts are Japanese Yen", "Amounts in Ft"];
+      for (const heading of [...headings, "Amounts in pounds", "Amounts in PEN", "Bills (euros net)"])
+        expect(() => sumOf("USDC", heading, "lot,invoice,amount", "4,A,1"), heading).to.throw("list.csv:1: this head");
+    });
+
+    it("count beside names, places and settings that spell one", () => {
+      for (const [title, cell] of [
+        ...["Contact", "Payee", "Lieferant", "仕入先", "Description"].map((name) => [name, "AMD"]),
+        ["Ship To", "MAD"],
+        ["Site", "PHP"],
+        ["Paid", "All"],
+        ["Contact", "Sterling"],
+        ["Vendor", "NOK Corporation"],
+        ["Description", '"CAD workstation, cable 10 Ft"'],
+        ["Unit", "ft"],
+        ["Tax (USD)", "0.20"],
+        ["Currency Type", "10"],
+        ["Currency Rate Type", "Spot"],
+        ["Currency Translation Date", "01-Mar-2025"],
+      ])
+        expect(sumOf("USDC", `lot,invoice,amount,${title}`, `4,A,1,${cell}`), title).to.equal(1_000_000n);
+      for (const heading of ["Prepared by: Ron", "Prepared by: Li Yuan", "Currency: All"])
+        expect(sumOf("USDC", heading, "lot,invoice,amount", "4,A,1"), heading).to.equal(1_000_000n);
     });
 
     it("are refused if more than the currency stands beside the number", () => {
