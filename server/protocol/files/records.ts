@@ -156,9 +156,9 @@ export class Records<C extends string> {
     });
   }
 
-  /** The bare numbers of a column as exact texts such as `-1234.5`; undefined where there is none. */
-  decimals(name: C): (string | undefined)[] {
-    return this.#quantities(name, BARE).map((one) => one?.text);
+  /** The numbers of a column as exact texts such as `-1234.5`; undefined where there is none in the usual unit. */
+  decimals(name: C, units = BARE): (string | undefined)[] {
+    return this.#quantities(name, units).map((one) => (one?.times === 1 ? one.text : undefined));
   }
 
   /** Each number with the factor of its unit. A cell's own unit goes before the column's. */
