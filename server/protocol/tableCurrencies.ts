@@ -45,7 +45,9 @@ function listPhrasedCurrencies(text: string, isHeading: boolean): string[] {
     const words = phrase.match(/[^\s_\p{sc=Hiragana}]+/gu)?.map((word) => word.replace(/\.$/, "")) ?? [];
     const namesAt = (at: number) => [3, 2, 1].map((count) => words.slice(at, at + count).join(" "));
     const introduced = words.flatMap((word, at) =>
-      INTRODUCTION.test(word) ? (namesAt(at + 1).find(isLikelyCurrency) ?? []) : [],
+      INTRODUCTION.test(word)
+        ? ([...namesAt(at + 1), ...(isHeading ? namesAt(at + 2) : [])].find(isLikelyCurrency) ?? [])
+        : [],
     );
     const last = isHeading ? [3, 2, 1].map((count) => words.slice(-count).join(" ")).find(isClearCurrency) : undefined;
     return last === undefined ? introduced : [...introduced, last];
@@ -54,7 +56,11 @@ function listPhrasedCurrencies(text: string, isHeading: boolean): string[] {
 
 /** The currencies in a heading or a title, such as "Amounts in euros", "Currency: Ft" and "Net (HUF)". */
 export function listCurrenciesIn(heading: string): string[] {
-  const text = heading.normalize("NFKC");
+  // "AmountEUR" has two words, and 建 means "denominated in".
+  const text = heading
+    .normalize("NFKC")
+    .replace(/(?<=[a-z]{2})(?=[A-Z]{3})/g, " ")
+    .replace(/建て?/g, ",");
   const words = text.match(/[a-z]{0,3}\p{Sc}|[a-z]+/giu) ?? [];
   const labelled = [...text.matchAll(LABELLED)]
     .map(([, name]) => name!.trim().replace(/(?<=^[A-Z]{3,4}) .*| {2}.*| [-|] .*/, ""))

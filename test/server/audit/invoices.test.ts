@@ -175,6 +175,7 @@ describe("an auditor's invoices", () => {
       for (const [title, cell] of [
         ["Tax (HUF)", "20"],
         ["Tax (PEN)", "20"],
+        ["AmountEUR", "92"],
         ["Gross", "120 HUF"],
         ["Amount (USD)", "0.27"],
         ["Amount (Foreign Currency)", "840"],
@@ -216,7 +217,14 @@ describe("an auditor's invoices", () => {
 
     it("are refused under a heading that names another in words", () => {
       const headings = ["単位 円", "日本円", "单位：人民币元", "All amounts are Japanese Yen", "Amounts in Ft"];
-      for (const heading of [...headings, "Amounts in pounds", "Amounts in PEN", "Bills (euros net)"])
+      for (const heading of [
+        ...headings,
+        "Amounts in pounds",
+        "Amounts in PEN",
+        "Amounts in Swedish kronor",
+        "円建て請求書一覧",
+        "Bills (euros net)",
+      ])
         expect(() => sumOf("USDC", heading, "lot,invoice,amount", "4,A,1"), heading).to.throw("list.csv:1: this head");
     });
 
