@@ -7,7 +7,7 @@ import { Compile } from "typebox/compile";
 import { replaceFileSync } from "../base/disk.ts";
 import { messageOf } from "../base/failure.ts";
 import { readSettingsFile } from "../base/jsonFile.ts";
-import { PODS } from "../protocol/telemetry/gpuLabels.ts";
+import { NAMESPACE, PODS } from "../protocol/telemetry/gpuLabels.ts";
 import { listUpKeys, namesPod, ownPodLabels, targetKeyOf } from "../protocol/telemetry/ownPods.ts";
 
 type Labels = ReadonlyMap<string, string>;
@@ -24,6 +24,7 @@ export interface Targets {
 }
 
 const POD_LABELS = PODS.map(([label]) => label);
+const namespaceOf = (labels: Labels) => labels.get(NAMESPACE) ?? "";
 const SAVED = Compile(Type.Array(Type.Tuple([Type.String({ minLength: 1 }), Type.String()])));
 /** The series are those of a whole cluster, whose pods come and go. */
 const OF_UPS = { maxSize: 32 << 20, ttl: 3_600_000 };
@@ -32,9 +33,9 @@ const OF_UPS = { maxSize: 32 << 20, ttl: 3_600_000 };
 export function openTargets(stored?: { readonly file: string; readonly log: (line: string) => void }): Targets {
   /** The keys of `up` series, each with that of its target. */
   const ups = new LRUCache<string, string>({ ...OF_UPS, sizeCalculation: (_, key) => key.length });
-  /** A pod's own labels can replace those of the target, so a host keeps the target whose `up` is known. */
+  /** Each host's newest target that has an `up`. */
   const hostTargets = new Map<string, string>();
-  const doubted = new LRUCache<string, true>({ ttl: 600_000, ttlAutopurge: true });
+  const doubted = new LRUCache<string, string>({ ttl: 600_000, ttlAutopurge: true });
   const withFile = (work: (file: string) => void) => {
     try {
       if (stored !== undefined) work(stored.file);
@@ -49,18 +50,24 @@ export function openTargets(stored?: { readonly file: string; readonly log: (lin
 
   return {
     sawUp(labels) {
-      for (const key of listUpKeys(labels)) ups.set(key, targetKeyOf(labels));
+      const target = targetKeyOf(labels);
+      for (const key of [...listUpKeys(labels), target + namespaceOf(labels)]) ups.set(key, target);
     },
 
     sawRow(hostname, labels) {
-      const known = [targetKeyOf(labels), hostTargets.get(hostname) ?? ""].find((target) => ups.has(target));
-      hostTargets.set(hostname, known ?? targetKeyOf(labels));
-      if (known !== undefined) return ownPodLabels(labels, ups);
-      if (namesPod(labels)) doubted.set(hostname, true);
+      const target = targetKeyOf(labels);
+      if (ups.has(target)) {
+        hostTargets.set(hostname, target);
+        return ownPodLabels(labels, ups);
+      }
+      // A pod's own labels can replace `job` and `instance`, but it cannot be in the namespace of its host's exporter.
+      const known = hostTargets.get(hostname) ?? "";
+      if (ups.has(known) && namespaceOf(labels) !== "" && !ups.has(known + namespaceOf(labels))) return [];
+      if (namesPod(labels)) doubted.set(hostname, target);
       return POD_LABELS;
     },
 
-    hostsWithoutUp: () => [...doubted.keys()].filter((hostname) => !ups.has(hostTargets.get(hostname)!)).sort(),
+    hostsWithoutUp: () => [...doubted].flatMap(([hostname, target]) => (ups.has(target) ? [] : hostname)).sort(),
 
     save() {
       const own = new Set(hostTargets.values());

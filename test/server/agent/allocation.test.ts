@@ -254,6 +254,12 @@ describe("the rule for allocation", () => {
           expect((await writtenToGateway(vendor, [text])).allocated).to.deep.equal(ALLOCATED_SECS);
         });
 
+        it("bills no idle GPU whose rows also come from a target without `up`", async () => {
+          const relabelled = textOf(gpus).replaceAll(job, "other");
+          const { allocated, health } = await writtenToGateway(vendor, [textOf(isKept), relabelled]);
+          expect([allocated, health]).to.deep.equal([ALLOCATED_SECS, 503]);
+        });
+
         it("holds for a backlog that comes after a restart, and before its `up`", async () => {
           const own = mkdtempSync(join(folder, "g"));
           await writtenToGateway(vendor, [textOf(isKept)], own);
