@@ -47,6 +47,10 @@ describe("portal: why a wallet does not send", () => {
     expect(await faultOf({})).to.equal("none");
     for (const [code, message, fault] of [
       [4001, "MetaMask Tx Signature: User denied transaction signature.", "Wallet_Declined"],
+      [-32603, "Ledger device: Condition of use not satisfied (denied by the user?) (0x6985)", "Wallet_Declined"],
+      [-32603, "Action cancelled by user", "Wallet_Declined"],
+      [5000, "Rejected", "Wallet_Declined"],
+      [-32603, "The request timed out. Request arguments: gas: 90000", "Wallet_Unconfirmed"],
       [4100, "The requested account and/or method has not been authorized by the user.", "Wallet_Locked"],
       [4200, "The wallet does not support eth_sendTransaction", "Wallet_Unable"],
       [-32601, "the method eth_sendTransaction does not exist/is not available", "Wallet_Unable"],

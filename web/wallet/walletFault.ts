@@ -36,6 +36,8 @@ const UNKNOWN_CHAIN = 4902;
 const FAULTS = new Map<unknown, WalletFault>([
   [4001, "Wallet_Declined"],
   ["ACTION_REJECTED", "Wallet_Declined"],
+  // WalletConnect's code for the same.
+  [5000, "Wallet_Declined"],
   [4100, "Wallet_Locked"],
   [4200, "Wallet_Unable"],
   [-32601, "Wallet_Unable"],
@@ -48,6 +50,7 @@ const FAULTS = new Map<unknown, WalletFault>([
   // The portal's own code, once ethers has wrapped it.
   ["Wallet_NarrowSearch", "Wallet_NarrowSearch"],
 ]);
+const DECLINED = /\buser (rejected|denied|declined|cancell?ed)|(rejected|denied|declined|cancell?ed) by (the )?user/i;
 const BUSY = -32002;
 /** Where wallets, their relays and ethers put the error that they pass on. */
 const WRAPPINGS = ["data", "originalError", "error", "info", "cause"] as const;
@@ -82,7 +85,7 @@ function faultIn({ code, message }: Reported): WalletFault | undefined {
   if (code === BUSY) return /time[d ]?\s?out|RPC endpoint/i.test(text) ? undefined : "Wallet_Busy";
   if (/insufficient funds|enough funds/i.test(text) && !/revert/i.test(text)) return "Wallet_NoGas";
   // Relays and phones give a rejection other codes.
-  if (/\buser (rejected|denied|declined|cancell?ed)/i.test(text)) return "Wallet_Declined";
+  if (DECLINED.test(text)) return "Wallet_Declined";
   if (/unrecognized chain/i.test(text)) return "Wallet_UnknownChain";
   return FAULTS.get(code);
 }
