@@ -145,7 +145,7 @@ describe("protocol exposition", () => {
     expect(workload(`${own},hpc_job="417"`)).to.equal("417");
     expect(workload(`${own},pod_name="of-a-relabelling"`)).to.equal("");
     const many = Array.from({ length: 100 }, (_, at) => `feature_${at}="true",`).join("");
-    expect(workload(many + own, many + own)).to.equal("");
+    expect(workload(many + own)).to.equal("");
     for (const other of ["gpus", "a:9400", "gpu-operator", "x7k2p"])
       expect(workload(own, own.replace(other, "other")), other).to.equal("dcgm-exporter-x7k2p");
     expect(workload(own.replace("gpu-operator", ""))).to.equal("");
