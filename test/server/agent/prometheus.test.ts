@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 
 import { runGateway, type RunningGateway } from "../../../server/agent/gateway.ts";
+import { LATE_WAIT_SEC } from "../../../server/agent/openHours.ts";
 import { scaledMs } from "../../../server/base/timeLimit.ts";
 import type { EpochDetail } from "../../../server/schemas/api.ts";
 import { startProgram, type Program } from "../../../server/local.ts";
@@ -155,7 +156,7 @@ describe("a stock Prometheus server", function () {
     const endAt = (Number(epoch) + 1) * 3600;
     await advanceTo(world.provider, endAt);
     await program.follow();
-    jumpMs = endAt * 1000 + 61_000 - Date.now();
+    jumpMs = (endAt + LATE_WAIT_SEC + 1) * 1000 - Date.now();
     await until(async () => {
       const [oracle] = await gateway.oracles();
       return oracle?.isUp === true && oracle.unsentCount === 0;
