@@ -47,7 +47,7 @@ describe("the compute market", function () {
   const refused = async (page: Page, name: string, sentence: RegExp) => {
     await press(page, name);
     await page.getByRole("dialog").getByText(sentence).waitFor();
-    await press(page.getByRole("dialog"), "Cancel");
+    await press(page.getByRole("dialog"), "Not now");
   };
   const tab = (page: Page, name: string) => page.getByRole("tab", { name, exact: true }).click();
 

@@ -346,7 +346,7 @@ describe("investor's story", function () {
     expect(await confirm.isEnabled()).to.equal(false);
     await dialog.getByRole("checkbox").check();
     expect(await confirm.isEnabled()).to.equal(true);
-    await dialog.getByRole("button", { name: "Cancel" }).click();
+    await dialog.getByRole("button", { name: "Not now" }).click();
   });
 
   it("is told of an order of the book that a purchase skips", async () => {
@@ -362,7 +362,7 @@ describe("investor's story", function () {
     const { dialog } = await open("Review purchase");
     await dialog.getByText("Skipped 1 order of the book").waitFor();
     expect(await confirmButton(dialog).isEnabled()).to.equal(true);
-    await dialog.getByRole("button", { name: "Cancel" }).click();
+    await dialog.getByRole("button", { name: "Not now" }).click();
     await page.unrouteAll({ behavior: "ignoreErrors" });
   });
 

@@ -122,7 +122,7 @@ describe("the wallet's prompts", function () {
     await buyer("a buyer with batches", { habits: { batches: "offered", blockMs: Infinity } });
     await says("Your wallet will ask once.");
     await look("batch");
-    await click("Cancel");
+    await click("Not now");
     // The page learns of this allowance, and a preview at the wallet's old block would ask for it again.
     const owner = coin().connect(new Wallet(id("a buyer with batches"), stage.job.provider));
     const { blockNumber } = await send(owner.approve(stage.job.world.deployment.addresses.exchange, 2n ** 255n));
@@ -131,7 +131,7 @@ describe("the wallet's prompts", function () {
     await review();
     await says("Fill the order");
     expect(await dialog().getByText("Allow the use").count()).to.equal(0);
-    await click("Cancel");
+    await click("Not now");
     await send(owner.approve(stage.job.world.deployment.addresses.exchange, 0n));
     await stage.job.program.follow();
     await page.reload();

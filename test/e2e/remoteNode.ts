@@ -27,6 +27,6 @@ export async function openFromAfar(page: Page, button: string): Promise<{ reques
   const measured = await page.evaluate<{ requestCount: number; ms: number }>("window.measured");
   const dialog = page.getByRole("dialog");
   await dialog.getByRole("button", { name: CONFIRM, disabled: false }).waitFor();
-  await dialog.getByRole("button", { name: "Cancel" }).click();
+  await dialog.getByRole("button", { name: "Not now" }).click();
   return measured;
 }

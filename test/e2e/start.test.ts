@@ -212,7 +212,7 @@ describe("the way in", function () {
     await connect(visitor);
     await publish("9000000");
     await page.getByRole("dialog").getByText("add up to the target").waitFor();
-    await button(page, "Cancel").click();
+    await button(page, "Not now").click();
     await publish("10000000");
     await confirmAll(page);
     await page.getByTestId("prospectus").getByText("H100 · Finland").waitFor();

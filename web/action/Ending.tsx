@@ -1,6 +1,6 @@
 import { Button, Stack } from "@mantine/core";
 import { useTimeout } from "@mantine/hooks";
-import { useQuery } from "@tanstack/react-query";
+import { skipToken, useQuery } from "@tanstack/react-query";
 import { useState, type MouseEvent } from "react";
 import { amount, figureText } from "../../server/actions/figures.ts";
 import { unitOf } from "../../server/actions/stablecoin/wallet.ts";
@@ -83,13 +83,27 @@ function useMoves({ chain, run: { receipts } }: Prepared) {
   return { moves, isLoading: query.isLoading, isError: query.isError };
 }
 
+/** The plan's own sentence. There is none if it cannot be read from the receipts. */
+function useOwnSentence({ plan: { done }, run: { receipts } }: Prepared) {
+  const isRead = typeof done === "function";
+  const { data, isLoading } = useQuery({
+    queryKey: ["done", receipts.map(({ hash }) => hash)],
+    queryFn: isRead ? async () => (await done(receipts)) ?? null : skipToken,
+    staleTime: Infinity,
+    networkMode: "always",
+  });
+  return { own: isRead ? (data ?? undefined) : done, isLoading };
+}
+
 /** The sentence that says what happened: the plan's own, or else what moved. Undefined until that is read. */
 function useSentenceOf({ title, of }: Done): string | undefined {
   const words = useWords(dialogWords);
   const say = useLabels();
   const { moves, isLoading } = useMoves(of);
-  if (of.plan.done !== undefined) return say(of.plan.done);
-  if (isLoading) return undefined;
+  const { own, isLoading: isReading } = useOwnSentence(of);
+  if (of.plan.steps.length === 0) return words.nothingSent;
+  if (own !== undefined) return say(own);
+  if (isLoading || isReading) return undefined;
   const [paid, got] = [-1n, 1n].map((sign) =>
     moves
       .map((move) => ({ ...move, units: sign * move.units }))
@@ -107,7 +121,7 @@ function PlainEnding({ title, of, onClose }: Done & { onClose: () => void }) {
   const { close } = useWords(partsWords);
   const sentence = useSentenceOf({ title, of });
   const { moves, isError } = useMoves(of);
-  const hasOwn = of.plan.done !== undefined;
+  const hasOwn = useOwnSentence(of).own !== undefined;
   return (
     <>
       {sentence === undefined ? (

@@ -34,7 +34,7 @@ export const dialogWords = inBoth({
     start: "Start with step 1",
     confirm: "Confirm in the wallet",
     confirmHere: "Confirm",
-    cancel: "Cancel",
+    cancel: "Not now",
     // While it runs
     waits: {
       wallet: "Confirm in your wallet",
@@ -138,7 +138,7 @@ export const dialogWords = inBoth({
     start: "ステップ1から開始",
     confirm: "ウォレットで承認",
     confirmHere: "実行",
-    cancel: "キャンセル",
+    cancel: "今はしない",
     waits: {
       wallet: "ウォレットで承認待ち",
       block: "チェーンの確定待ち",

@@ -96,7 +96,7 @@ describe("the limits of a borrower's preview", () => {
     checkUndo("offers to undo a pledge without debt", { ...pledge, ...loanOf("me", 0n) }, "true");
     checkUndo("does not beside debt, where that would cost money", pledge, "false");
     const checkEnding = checkOf(({ done, effects }) => [
-      done!.en,
+      typeof done === "object" && done.en,
       effects.some(({ label }) => /wallet/.test(label.en)),
     ]);
     checkEnding("says that the money is held, and leaves the wallet out", loan, /is held until .*, false$/);

@@ -204,10 +204,9 @@ function actionOf(market: Market, side: Side, { moves }: LoanDraft, formatter: M
     ...action,
     async plan(chain, mined) {
       const plan = await action.plan(chain, mined);
-      return {
-        ...plan,
-        ending: () => <LoanEnding market={market} formatter={formatter} done={plan.done!} />,
-      };
+      const { done } = plan;
+      if (typeof done !== "object") return plan;
+      return { ...plan, ending: () => <LoanEnding market={market} formatter={formatter} done={done} /> };
     },
   };
 }
