@@ -19,6 +19,12 @@ import { WalletProvider } from "./wallet/wallet.tsx";
 const place = document.getElementById("portal");
 if (place === null) throw new Error("the page has no place for the portal");
 
+// A browser reports no change if a file is chosen again after it was corrected. So each chooser forgets its files, once
+// React has passed them on.
+document.addEventListener("change", ({ target }) => {
+  if (target instanceof HTMLInputElement && target.type === "file") target.value = "";
+});
+
 const portal = (
   <StrictMode>
     <MantineProvider theme={theme} defaultColorScheme="auto">

@@ -38,7 +38,7 @@ const PAGES = IS_MONITOR ? MONITOR_ROUTES : ROUTES;
 export function Shell() {
   const words = useWords(shellWords);
   const [location] = useLocation();
-  const { account, isOnChain } = useWallet();
+  const { account, isOnChain, isReconnecting } = useWallet();
   const content = useRef<HTMLElement>(null);
   const shownLocation = useRef(location);
   useEffect(() => {
@@ -80,15 +80,19 @@ export function Shell() {
         <DialogPlace>
           <PageFence key={location}>
             <Suspense fallback={<Loading lineCount={6} />}>
-              <Switch>
-                {PAGES.map(({ path, page }) => (
-                  <Route key={path} path={path} component={page} />
-                ))}
-                <Route>
-                  <PageHead title={words.notFound} lead={words.notFoundHint} />
-                  <Link href="/">{words.toOverview}</Link>
-                </Route>
-              </Switch>
+              {isReconnecting ? (
+                <Loading lineCount={6} />
+              ) : (
+                <Switch>
+                  {PAGES.map(({ path, page }) => (
+                    <Route key={path} path={path} component={page} />
+                  ))}
+                  <Route>
+                    <PageHead title={words.notFound} lead={words.notFoundHint} />
+                    <Link href="/">{words.toOverview}</Link>
+                  </Route>
+                </Switch>
+              )}
             </Suspense>
           </PageFence>
         </DialogPlace>

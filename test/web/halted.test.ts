@@ -20,7 +20,13 @@ describe("portal: the dialog of an action that stopped at its second step", () =
     const run = { steps, doneCount: 1, hashes: [], open: isFollowed ? { prompt } : undefined };
     const grant = isApproval ? GRANT : undefined;
     const leftOver = isFollowed ? undefined : grant;
-    const stage = { name: "halted", failure: { code, facts: {} }, prompt, leftOver, of: { run, grants: [grant] } };
+    const stage = {
+      name: "halted",
+      failure: { code, facts: {}, message: code },
+      prompt,
+      leftOver,
+      of: { run, grants: [grant] },
+    };
     const html = portal.html(portal.halted(stage), language);
     const buttons = (html.match(/<button.*?<\/button>/gs) ?? []).map((one) => readText(one).replaceAll(" | ", ""));
     return { text: readText(html), buttons };

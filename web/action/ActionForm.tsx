@@ -6,8 +6,10 @@ import { ActionButton } from "./action.tsx";
 import { contextOf, planned } from "./planned.tsx";
 import { browserLocale } from "../amount.ts";
 import { Hint } from "../components/Hint.tsx";
+import { describeFact } from "../errorText.ts";
 import { useLanguage, useWords } from "../language.tsx";
 import { useOwn } from "../own.ts";
+import { useSentence } from "../signs.tsx";
 import { fieldWords } from "../words/field.ts";
 import { actionsWords } from "./actionsWords.ts";
 import { fieldText, formTexts, isRequired, suggestedTexts } from "./formTexts.ts";
@@ -24,6 +26,7 @@ interface ActionFormProps {
 export function ActionForm({ action, given = {}, fixed = {} }: ActionFormProps) {
   const words = useWords(actionsWords);
   const [typed, setTyped] = useState({ ...suggestedTexts(action.fields), ...given });
+  const sentence = useSentence();
   const [outcome, setOutcome] = useState<object>({});
   const texts = formTexts(action.fields, { ...typed, ...fixed }, browserLocale());
   const sending = planned(action.title, (context) => planFromTexts(action, context, texts ?? {}), setOutcome);
@@ -54,7 +57,7 @@ export function ActionForm({ action, given = {}, fixed = {} }: ActionFormProps) 
       {results.length > 0 && (
         <Text size="sm" role="status" style={{ overflowWrap: "anywhere" }}>
           {words.outcome}
-          <Code>{results.map(([name, value]) => `${name} ${String(value)}`).join(" · ")}</Code>
+          {sentence(results.map(([name, value]) => describeFact(name, String(value))).join(" · "))}
         </Text>
       )}
     </>

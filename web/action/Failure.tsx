@@ -1,7 +1,10 @@
 import { Alert, Stack, Text } from "@mantine/core";
 import { Link } from "wouter";
-import { useWords } from "../language.tsx";
+import { describeFact } from "../errorText.ts";
+import { useLanguage, useWords } from "../language.tsx";
+import { useSentence } from "../signs.tsx";
 import type { FailedAction } from "../wallet/chain.ts";
+import { ERROR_TEXTS } from "../words/errors.ts";
 import { walletWords } from "../words/wallet.ts";
 import { dialogWords } from "./dialogWords.ts";
 import { useExplanation } from "./explanation.ts";
@@ -22,7 +25,12 @@ export function Failure({ failure, isAfterSteps = false }: { failure: FailedActi
   const sentence = sentences[failure.code];
   const told = useRefusalSentence(failure);
   const explanation = useExplanation((sentence ?? told) === undefined ? failure : undefined);
+  const { language } = useLanguage();
+  const inPageForm = useSentence();
   const facts = told === undefined ? Object.entries(failure.facts) : [];
+  // A refusal's own message only repeats its code and facts.
+  const said = told === undefined && !failure.message.startsWith(failure.code) ? failure.message : undefined;
+  const isExplained = explanation !== undefined && said?.includes(explanation) !== true;
   return (
     <Alert
       color="red"
@@ -30,25 +38,24 @@ export function Failure({ failure, isAfterSteps = false }: { failure: FailedActi
       role="alert"
     >
       {sentence ?? (
-        <Stack gap={4}>
-          {told !== undefined && <Text style={{ overflowWrap: "anywhere" }}>{told}</Text>}
-          {explanation !== undefined && !(facts.length === 0 && failure.message.includes(explanation)) && (
-            <Text lang="en" style={{ overflowWrap: "anywhere" }}>
-              {explanation}
-            </Text>
+        <Stack gap={4} style={{ overflowWrap: "anywhere" }}>
+          {told !== undefined && <Text>{told}</Text>}
+          {failure.code === "CALL_EXCEPTION" && <Text>{ERROR_TEXTS.callFailed[language]}</Text>}
+          {isExplained && <Text lang="en">{inPageForm(explanation)}</Text>}
+          {said !== undefined && (facts.length === 0 || explanation === undefined) && (
+            <Text size="sm">{inPageForm(said)}</Text>
           )}
           {["ERC7943CannotReceive", "Invest_NoCredential", "Credential_CategoryTooLow"].includes(failure.code) && (
             <Link href="/start">{wallet.toPermission}</Link>
           )}
-          <Text size="xs" className="mono">
-            {failure.code}
-          </Text>
-          {told === undefined && facts.length === 0 && failure.message !== failure.code && (
-            <Text size="sm">{failure.message}</Text>
+          {failure.code !== "CALL_EXCEPTION" && (
+            <Text size="xs" className="mono">
+              {failure.code}
+            </Text>
           )}
           {facts.map(([name, value]) => (
-            <Text key={name} size="sm" className="mono" style={{ wordBreak: "break-all" }}>
-              {name} {value}
+            <Text key={name} size="sm">
+              {inPageForm(describeFact(name, value))}
             </Text>
           ))}
         </Stack>

@@ -9,6 +9,7 @@ import {
 import { useEffect } from "react";
 import { timedFetch, TRANSFER_MS } from "../../server/protocol/timedFetch.ts";
 import type { Problem } from "../../server/schemas/api.ts";
+import { describeError, describeProblem, type ErrorText } from "../errorText.ts";
 import type { Answers, Page } from "./answers.ts";
 import { withOwnBlock } from "./ownBlock.ts";
 import { pacedInterval, visit } from "./pace.ts";
@@ -41,9 +42,13 @@ export class ApiProblem extends Error {
   readonly facts: Readonly<Record<string, string>>;
   /** When to ask again, if the server says so. */
   retrySec: number | undefined;
+  /** The message in both languages. */
+  readonly text: ErrorText;
 
-  constructor(status: number, code: string, detail: string, facts: Readonly<Record<string, string>> = {}) {
-    super(detail);
+  constructor(status: number, code: string, text: string | ErrorText, facts: Readonly<Record<string, string>> = {}) {
+    const both = typeof text === "string" ? { en: text, ja: text } : text;
+    super(both.en);
+    this.text = both;
     this.name = "ApiProblem";
     this.status = status;
     this.code = code;
@@ -134,7 +139,7 @@ async function checkDrafts({ items = [] }: Partial<Answers["/v1/lease-drafts"]>)
   const drafts = [items].flat(); // as `useList` reads them, also if they are no list
   if (drafts.length === 0) return;
   const { areWellFormed, MALFORMED } = await import("../../server/protocol/leasing/termsForm.ts");
-  if (!areWellFormed(drafts)) throw new ApiProblem(422, "Draft_Malformed", MALFORMED.en, MALFORMED);
+  if (!areWellFormed(drafts)) throw new ApiProblem(422, "Draft_Malformed", MALFORMED, MALFORMED);
 }
 
 /** Waits while the API lacks the visitor's last transaction, unless it has carried out a change all the same. */
@@ -164,8 +169,8 @@ function unreachable(): never {
 }
 
 function problemIn({ status, headers }: Response, body: unknown): ApiProblem {
-  const { code, detail, facts } = (body ?? {}) as Partial<Problem>;
-  const problem = new ApiProblem(status, code ?? "Api_Failed", detail ?? `status ${status}`, facts);
+  const said = (body ?? {}) as Partial<Problem>;
+  const problem = new ApiProblem(status, said.code ?? "Api_Failed", describeProblem(said), said.facts);
   problem.retrySec = Number(headers.get("retry-after")) || undefined;
   return problem;
 }
@@ -272,7 +277,7 @@ export function useWholeList<P extends ListPath>(
 /** The error of a query as a problem that a page can show. */
 export function problemOf(error: Error | null): ApiProblem | undefined {
   if (error === null) return undefined;
-  return error instanceof ApiProblem ? error : new ApiProblem(0, "Portal_Failed", error.message);
+  return error instanceof ApiProblem ? error : new ApiProblem(0, "Portal_Failed", describeError(error));
 }
 
 type Standing = Pick<UseQueryResult, "error" | "isPending" | "fetchStatus" | "refetch">;

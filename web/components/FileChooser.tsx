@@ -1,5 +1,4 @@
 import { Button, FileButton, type ButtonProps } from "@mantine/core";
-import { useRef } from "react";
 
 interface FileChooserProps extends Omit<ButtonProps, "children"> {
   label: string;
@@ -10,13 +9,8 @@ interface FileChooserProps extends Omit<ButtonProps, "children"> {
 
 /** A button that lets the visitor choose a file. */
 export function FileChooser({ label, accept = "", onFile, ...look }: FileChooserProps) {
-  const forget = useRef<() => void>(null);
-  const choose = (file: File | null) => {
-    forget.current?.(); // A browser reports no change if the same file is chosen again after it was corrected.
-    if (file !== null) onFile(file);
-  };
   return (
-    <FileButton accept={accept} resetRef={forget} onChange={choose} inputProps={{ "aria-label": label }}>
+    <FileButton accept={accept} onChange={(file) => file && onFile(file)} inputProps={{ "aria-label": label }}>
       {(button) => (
         <Button {...button} variant="default" {...look}>
           {label}

@@ -7,6 +7,7 @@ import { partsWords } from "../words/parts.ts";
 import { shellWords } from "../words/shell.ts";
 import { Glyph } from "./Glyph.tsx";
 import { Hint } from "./Hint.tsx";
+import { useErrorText } from "./useErrorText.ts";
 import { WalletFailure } from "./WalletFailure.tsx";
 
 /** Grey lines that are shown while content is loading. */
@@ -40,6 +41,7 @@ export function Empty({ title, children }: { title?: string; children?: ReactNod
 export function Problem({ problem, onRetry }: { problem: ApiProblem; onRetry?: () => void }) {
   const words = useWords(partsWords);
   const shell = useWords(shellWords);
+  const errorText = useErrorText();
   const { account, signIn } = useWallet();
   const [failure, setFailure] = useState<{ error: unknown }>();
   const tryToSignIn = () => {
@@ -66,15 +68,15 @@ export function Problem({ problem, onRetry }: { problem: ApiProblem; onRetry?: (
       </span>
       <Stack gap={6} align="flex-start" style={{ minWidth: 0 }}>
         <Text fw={600} className="bad">
-          {problem.status === 0 ? words.unreachable : words.failed}
+          {problem.code === "Api_Unreachable" ? words.unreachable : words.failed}
         </Text>
         <Text size="sm" style={{ overflowWrap: "anywhere" }}>
-          {problem.message}
+          {errorText(problem)}
         </Text>
         <Hint isSmall>
           {words.requestCode}: <span className="mono">{problem.code}</span>
         </Hint>
-        {onRetry !== undefined && (
+        {onRetry !== undefined && problem.code !== "Request_Invalid" && (
           <Button size="xs" variant="default" onClick={onRetry}>
             {words.retry}
           </Button>

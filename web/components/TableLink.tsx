@@ -43,7 +43,7 @@ export function FileLink({ href, label, isMain = false }: { href: string; label?
       </Button>
       {problem !== undefined && (
         <Text size="xs" className="bad" role="alert" maw={420} ta="end" style={{ overflowWrap: "anywhere" }}>
-          {problem.message}
+          {problem.text[language]}
         </Text>
       )}
     </Stack>

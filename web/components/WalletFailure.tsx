@@ -3,13 +3,15 @@ import { useApiQuery } from "../api/api.tsx";
 import { useWords } from "../language.tsx";
 import { walletFaultOf } from "../wallet/walletFault.ts";
 import { walletWords } from "../words/wallet.ts";
+import { useErrorText } from "./useErrorText.ts";
 
-/** Says why a request to the wallet failed and what to do about it. Other errors are shown in their own words. */
+/** Says why a request to the wallet failed and what to do about it. Other errors get their own sentence. */
 export function WalletFailure({ error }: { error: unknown }) {
   const words = useWords(walletWords);
   const chainId = useApiQuery("/v1/deployment").data?.chainId;
+  const errorText = useErrorText();
   const fault = walletFaultOf(error);
-  const message = fault === undefined ? messageOf(error) : words.faults[fault];
+  const message = fault === undefined ? errorText(error) : words.faults[fault];
   const isAboutChain = fault === "Wallet_UnknownChain" || fault === "Wallet_OtherChain";
   return (
     <Text size="sm" className="bad" role="alert" style={{ overflowWrap: "anywhere" }}>
@@ -17,10 +19,4 @@ export function WalletFailure({ error }: { error: unknown }) {
       {isAboutChain && chainId !== undefined && ` ${words.chainId(String(chainId))}`}
     </Text>
   );
-}
-
-/** Wallets throw plain objects, too. */
-function messageOf(error: unknown): string {
-  const { message } = (error ?? {}) as { message?: unknown };
-  return typeof message === "string" ? message : String(error);
 }

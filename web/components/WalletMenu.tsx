@@ -6,6 +6,7 @@ import { useDemo } from "../demo/useDemo.ts";
 import { shortHex } from "../format.ts";
 import { useWords } from "../language.tsx";
 import { useWallet } from "../wallet/wallet.tsx";
+import { partsWords } from "../words/parts.ts";
 import { shellWords } from "../words/shell.ts";
 import { Hint } from "./Hint.tsx";
 import { WalletFailure } from "./WalletFailure.tsx";
@@ -16,7 +17,8 @@ type Attempt = (work: Promise<void>) => void;
 export function WalletMenu() {
   const words = useWords(shellWords);
   const demo = useWords(demoWords);
-  const { account, demoRole, wallets, connect } = useWallet();
+  const { loading } = useWords(partsWords);
+  const { account, demoRole, wallets, connect, isReconnecting } = useWallet();
   const hasDemo = useDemo() !== undefined;
   const [failure, setFailure] = useState<{ error: unknown }>();
   const [isBusy, setBusy] = useState(false);
@@ -31,6 +33,7 @@ export function WalletMenu() {
       })
       .finally(() => setBusy(false));
   };
+  if (isReconnecting) return <Button variant="default" px="xl" loading aria-label={loading} />;
   const [only] = wallets;
   if (account === undefined && only !== undefined && wallets.length === 1 && failure === undefined)
     return (

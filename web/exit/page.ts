@@ -16,12 +16,14 @@ import { switchWallet } from "../wallet/walletChain.ts";
 import { discoverWallets } from "../wallet/walletDiscovery.ts";
 import { WalletProblem } from "../wallet/walletFault.ts";
 import type { SearchWatch } from "../wallet/walletLogs.ts";
+import { keepReadable } from "../errorText.ts";
 import { ENGLISH_FAULTS } from "../words/walletFaults.ts";
 import { confirmStep, button, chosen, element, part, showHoldings, showLine } from "./view.ts";
 
 // The exit page: one file that talks to a wallet and to nothing else (docs/guide/leaving.md).
 
 const AGAIN = "Start again; what is done is not repeated.";
+const UNREADABLE = "Your wallet or its node reported an error. Check the wallet's activity before you try again.";
 const FAULTS: Readonly<Record<string, string>> = {
   ...ENGLISH_FAULTS,
   Transaction_Cancelled: `You cancelled the transaction. ${AGAIN}`,
@@ -76,7 +78,7 @@ async function working(work: () => Promise<void>): Promise<void> {
     await work();
   } catch (error) {
     const { code, message } = failureOf(error);
-    part("failure").textContent = FAULTS[code] ?? message;
+    part("failure").textContent = FAULTS[code] ?? (message === code ? UNREADABLE : message);
     part("failure").scrollIntoView({ block: "nearest" });
   } finally {
     setBusy(false);
@@ -87,15 +89,19 @@ async function readFile(): Promise<void> {
   deployment = undefined;
   part("connected").hidden = true;
   part("deployment").textContent = "";
-  const file = (part("file") as HTMLInputElement).files?.[0];
+  const chooser = part("file") as HTMLInputElement;
+  const file = chooser.files?.[0];
   if (file === undefined) return;
+  chooser.value = ""; // so that a corrected file can be chosen again
   try {
     if (file.size > MAX_JSON_BYTES) throw new Error(`it is larger than ${MAX_JSON_BYTES >> 20} MiB`);
     deployment = parseDeployment(jsonOf(new Uint8Array(await file.arrayBuffer())));
   } catch (error) {
-    throw new Error(`${file.name} is no deployment file. Choose another. (${messageOf(error)})`, { cause: error });
+    const why = keepReadable(messageOf(error)) ?? "it has another form";
+    throw new Error(`${file.name} is no deployment file. Choose another. (${why})`, { cause: error });
   }
-  part("deployment").textContent = `Chain ${deployment.chainId}, factory ${deployment.addresses.facilities}`;
+  part("deployment").textContent =
+    `Chain ${deployment.chainId}, factory ${deployment.addresses.facilities} (${file.name})`;
 }
 
 async function connect(wallet: Eip1193Provider): Promise<void> {

@@ -1,6 +1,7 @@
 import { contractsAt, explainRevert, type Contracts } from "../../server/protocol/contracts.ts";
 import type { Addresses, PublicDeployment } from "../../server/protocol/deployment.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
+import { describeError, keepReadable } from "../errorText.ts";
 import { catchUpWithNode } from "./catchUp.ts";
 import type { Eip1193Provider } from "./eip1193.ts";
 import { walletFaultOf, WalletProblem } from "./walletFault.ts";
@@ -94,7 +95,7 @@ export function failureOf(error: unknown): FailedAction {
     facts,
     info,
     error: reported,
-  } = error as {
+  } = Object(error) as {
     code?: unknown;
     shortMessage?: string;
     message?: string;
@@ -102,14 +103,20 @@ export function failureOf(error: unknown): FailedAction {
     info?: { error?: { message?: string } };
     error?: { message?: string };
   };
+  const reportedAs = (name: string, said: string | undefined) => new FailedAction(name, {}, keepReadable(said));
   if (code === "Chain_NodeLate") return new FailedAction("Wallet_Behind", {});
   // ethers reports any error of a node during a call as "missing revert data".
-  if (code === "CALL_EXCEPTION" && shortMessage === "missing revert data" && info?.error?.message !== undefined)
-    return new FailedAction(code, {}, info.error.message);
+  if (code === "CALL_EXCEPTION")
+    return reportedAs(code, shortMessage === "missing revert data" ? info?.error?.message : shortMessage);
   // ethers has no words for it, but the wallet or its node does.
-  if (code === "UNKNOWN_ERROR") return new FailedAction("Wallet_Failed", {}, reported?.message ?? message);
-  const name = typeof code === "string" && /^[A-Z]\w*_\w+$/.test(code) ? code : "Wallet_Failed";
-  return new FailedAction(name, textsOf(facts ?? {}), shortMessage ?? message ?? String(error));
+  if (code === "UNKNOWN_ERROR") return reportedAs("Wallet_Failed", reported?.message);
+  // A browser's errors have numbers too.
+  const isOfWallet = typeof code === "number" && !(error instanceof DOMException);
+  if (isOfWallet || code === "NONCE_EXPIRED" || code === "REPLACEMENT_UNDERPRICED")
+    return reportedAs("Wallet_Failed", shortMessage ?? message);
+  const name = typeof code === "string" && /^[A-Z][a-z]\w*_\w+$/.test(code) ? code : "Portal_Failed";
+  const text = describeError(error);
+  return new FailedAction(name, text.ja === text.en ? textsOf(facts ?? {}) : text, text.en);
 }
 
 function textsOf(facts: Readonly<Record<string, unknown>>): Record<string, string> {

@@ -9,6 +9,7 @@ import { visit } from "../api/pace.ts";
 import { DEMO_WALLET, keptWallet, type DemoWallet } from "../demo/keptWallet.ts";
 import { askChallenge } from "./challenge.ts";
 import type { AnnouncedWallet, Eip1193Provider } from "./eip1193.ts";
+import { useIsReconnecting } from "./useIsReconnecting.ts";
 import { discoverWallets } from "./walletDiscovery.ts";
 import { walletFaultOf, WalletProblem } from "./walletFault.ts";
 
@@ -22,6 +23,8 @@ export interface Wallet {
   wallet: AnnouncedWallet | undefined;
   /** The account in use, in the wallet's spelling. */
   account: string | undefined;
+  /** The account of the last visit is not known yet, so nothing may be shown as if there were none. */
+  isReconnecting: boolean;
   /** The account was only named. It has no wallet, so its actions are saved for its signers. */
   isNamed: boolean;
   /** Uses an account without a wallet. That proves nothing to the API. */
@@ -66,7 +69,18 @@ export function WalletProvider({ children }: { children: ReactNode }) {
     visit.isNamed = wallet === undefined;
   }, [deployment, wallet]);
   const hasDemo = useApiQuery("/v1/chain").data?.hasDemo === true;
-  const viewer = useApiQuery("/v1/session").data?.viewer;
+  const session = useApiQuery("/v1/session");
+  const viewer = session.data?.viewer;
+  const [keptId] = useState(() => localStorage.getItem(KEPT));
+  const [isWithheld, setWithheld] = useState(false);
+  const isReconnecting = useIsReconnecting({
+    isExpected: keptId !== null,
+    isFound:
+      keptId === DEMO_WALLET
+        ? deployment === undefined || keptWallet(deployment.id) !== undefined
+        : account !== undefined || wallets.some(({ info }) => info.rdns === keptId),
+    isAnswered: isWithheld || (account !== undefined && !session.isLoading),
+  });
   const [ownChoice, setOwnChoice] = useLocalStorage<{ owner: string; role: DemoRole } | undefined>({
     key: "rackbond.role",
   });
@@ -87,6 +101,7 @@ export function WalletProvider({ children }: { children: ReactNode }) {
 
   const take = useCallback(async (found: AnnouncedWallet, method: "eth_accounts" | "eth_requestAccounts") => {
     const [first] = (await found.provider.request({ method })) as string[];
+    setWithheld(first === undefined);
     if (first === undefined) return undefined;
     setChainId(Number(await found.provider.request({ method: "eth_chainId" })));
     setWallet(found);
@@ -178,6 +193,7 @@ export function WalletProvider({ children }: { children: ReactNode }) {
       wallets,
       wallet,
       account,
+      isReconnecting,
       viewer,
       isOnChain:
         isNamed || (deployment === undefined || chainId === undefined ? undefined : chainId === deployment.chainId),
@@ -223,7 +239,20 @@ export function WalletProvider({ children }: { children: ReactNode }) {
       },
       signOut,
     };
-  }, [wallets, wallet, account, viewer, deployment, chainId, client, take, keepOnly, ownChoice, setOwnChoice]);
+  }, [
+    wallets,
+    wallet,
+    account,
+    isReconnecting,
+    viewer,
+    deployment,
+    chainId,
+    client,
+    take,
+    keepOnly,
+    ownChoice,
+    setOwnChoice,
+  ]);
 
   return <WalletContext value={value}>{children}</WalletContext>;
 }

@@ -10,9 +10,11 @@ import { FileChooser } from "../../components/FileChooser.tsx";
 import { Fault } from "../../components/Warning.tsx";
 import { useWords } from "../../language.tsx";
 import { recordsWords } from "./auditRecordsWords.ts";
+import { useErrorText } from "../../components/useErrorText.ts";
 
 /** A statement's text, if it has the recorded hash. If the server has no text, anyone who has it can hand it in. */
 export function FindingsText({ statement: { findings, findingsHash } }: { statement: Statement }) {
+  const errorText = useErrorText();
   const words = useWords(recordsWords);
   const { attempt, failure } = useAttempt();
   const handIn = async (file: File) => {
@@ -40,7 +42,7 @@ export function FindingsText({ statement: { findings, findingsHash } }: { statem
           size="xs"
         />
       )}
-      {failure !== undefined && <Fault size="xs">{(failure.error as Error).message}</Fault>}
+      {failure !== undefined && <Fault size="xs">{errorText(failure.error)}</Fault>}
       <AddressText value={findingsHash} />
     </Stack>
   );

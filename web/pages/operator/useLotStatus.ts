@@ -29,11 +29,11 @@ export function useLotStatus(lot: LotDetail): string | undefined {
   const epoch = useApiQuery("/v1/summary").data?.lastEpoch;
   const asked = { params: { lotId: lot.lotId }, query: { from: epoch ?? "", to: epoch ?? "" } };
   const { data } = useQuery({
-    queryKey: ["newest meter", asked],
+    queryKey: ["newest meter", lot.lotId, asked],
     queryFn: () => fetchAnswer("/v1/lots/:lotId/meters", asked),
     enabled: typeof epoch === "string",
     // The hour before stays while the next one is read, so that the line does not flicker.
-    placeholderData: (before) => before,
+    placeholderData: (before, query) => (query?.queryKey[1] === lot.lotId ? before : undefined),
   });
   if (data === undefined && epoch !== null) return undefined;
   const count = data?.items.find(({ state }) => state !== "Skipped")?.meter.reportingCount ?? 0;

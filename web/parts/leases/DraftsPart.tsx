@@ -25,6 +25,7 @@ import { useMoneyOf } from "../fleet/money.ts";
 import { RentText } from "./RentText.tsx";
 import { TermsList } from "./TermsList.tsx";
 import { useDrafts } from "./useDrafts.ts";
+import { useErrorText } from "../../components/useErrorText.ts";
 
 /** A signature arrives without a block. */
 const LOOK_MS = 5_000;
@@ -144,6 +145,7 @@ export function DraftActs({ draft, account }: DraftActsProps) {
 
 /** Either party withdraws a draft. A signature stays valid until its lessee voids it on the chain. */
 function Withdrawal({ draft, isLessee, isOperator }: { draft: LeaseDraft; isLessee: boolean; isOperator: boolean }) {
+  const errorText = useErrorText();
   const words = useWords(leasesWords);
   const { attempt, failure } = useAttempt();
   const { draftId, state, signedAt } = draft;
@@ -167,7 +169,7 @@ function Withdrawal({ draft, isLessee, isOperator }: { draft: LeaseDraft; isLess
       <Button size="xs" variant="default" onClick={withdraw}>
         {words.withdraw}
       </Button>
-      {failure !== undefined && <Fault size="xs">{(failure.error as Error).message}</Fault>}
+      {failure !== undefined && <Fault size="xs">{errorText(failure.error)}</Fault>}
     </>
   );
 }

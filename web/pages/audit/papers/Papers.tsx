@@ -15,6 +15,7 @@ import { useLanguage, useWords } from "../../../language.tsx";
 import { saveFile } from "../../../save.ts";
 import { Notice } from "../Notice.tsx";
 import { papersWords } from "./papersWords.ts";
+import { useErrorText } from "../../../components/useErrorText.ts";
 
 type Form = "zip" | "pdf";
 
@@ -50,6 +51,7 @@ export function Papers() {
 }
 
 function PapersForm({ facilities, today }: { facilities: readonly Facility[]; today: string }) {
+  const errorText = useErrorText();
   const { language } = useLanguage();
   const words = useWords(papersWords);
   const [chosen, setChosen] = useState<string | null>(null);
@@ -144,7 +146,7 @@ function PapersForm({ facilities, today }: { facilities: readonly Facility[]; to
       )}
       {saving.isError && (
         <Notice tone="bad" title={words.failed}>
-          {saving.error.message}
+          {errorText(saving.error)}
         </Notice>
       )}
     </Stack>

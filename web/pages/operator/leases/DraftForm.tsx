@@ -32,6 +32,7 @@ import type { Money } from "../../../parts/fleet/money.ts";
 import { ClausesPart } from "./ClausesPart.tsx";
 import { Commitment } from "../../../parts/leases/Commitment.tsx";
 import { Field, type FormHold } from "./Field.tsx";
+import { useErrorText } from "../../../components/useErrorText.ts";
 
 /** The fields that are not folded. */
 const ASKED: readonly DraftField[] = ["lotId", "lessee", "startDay", "months", "baseRent"];
@@ -44,6 +45,7 @@ interface DraftFormProps {
 
 /** A form to draft a lease on one of the operator's free lots. */
 export function DraftForm({ lots, dollar, onDone }: DraftFormProps) {
+  const errorText = useErrorText();
   const words = useWords(draftWords);
   const amounts = useWords(fieldWords);
   const { language } = useLanguage();
@@ -137,7 +139,7 @@ export function DraftForm({ lots, dollar, onDone }: DraftFormProps) {
       await client.invalidateQueries({ queryKey: [API_KEY] });
       onDone();
     } catch (error) {
-      setFailure(error instanceof Error ? error.message : String(error));
+      setFailure(errorText(error));
     } finally {
       setSending(false);
     }

@@ -1,5 +1,5 @@
 import { Alert, Button, FileButton, Group, Loader, Stack, Text } from "@mantine/core";
-import { useRef, useState, type DragEvent } from "react";
+import { useState, type DragEvent } from "react";
 import { someOf } from "../../../../server/protocol/files/records.ts";
 import type { DeviceList, ListedHost } from "../../../../server/protocol/telemetry/deviceList.ts";
 import type { ColumnChoice } from "../../../../server/protocol/telemetry/deviceTable.ts";
@@ -88,7 +88,6 @@ function Drop({ reading, onFiles, onClear }: Omit<DevicesPartProps, "onColumns">
   const words = useWords(registerWords);
   const { language } = useLanguage();
   const [isOver, setOver] = useState(false);
-  const reset = useRef<() => void>(null);
   const onDrop = (event: DragEvent) => {
     event.preventDefault();
     setOver(false);
@@ -129,11 +128,7 @@ function Drop({ reading, onFiles, onClear }: Omit<DevicesPartProps, "onColumns">
             </Button>
           )}
           <FileButton
-            resetRef={reset}
-            onChange={(files) => {
-              onFiles(files);
-              reset.current?.(); // so that a corrected file can be chosen again
-            }}
+            onChange={onFiles}
             accept=".csv,.tsv,.txt,.pem,text/csv"
             multiple
             inputProps={{ "aria-label": words.choose }}

@@ -15,6 +15,7 @@ import { saveFile } from "../../../save.ts";
 import { useHostnames } from "../useHostnames.ts";
 import { monthsFrom } from "./months.ts";
 import { sealingWords } from "./sealingWords.ts";
+import { useErrorText } from "../../../components/useErrorText.ts";
 
 const RECIPIENTS = ["auditor", "tenant", "agent"] as const;
 const SUGGESTED_COUNT = 40;
@@ -30,6 +31,7 @@ interface ShareFormProps {
 
 /** Narrows a lot's keys to some hosts and months, as a download. */
 export function ShareForm({ lotId, nodes, keys }: ShareFormProps) {
+  const errorText = useErrorText();
   const words = useWords(sealingWords);
   const { language } = useLanguage();
   const hostnames = useHostnames(nodes);
@@ -66,7 +68,9 @@ export function ShareForm({ lotId, nodes, keys }: ShareFormProps) {
       return { name, keyCount: shared.size };
     },
   });
-  const failure = fault ?? (error instanceof Refusal ? words.uncovered(String(error.facts["scope"])) : error?.message);
+  const failure =
+    fault ??
+    (error instanceof Refusal ? words.uncovered(String(error.facts["scope"])) : error ? errorText(error) : undefined);
   return (
     <Stack gap="sm">
       <Radio.Group label={words.recipient} value={recipient} onChange={setRecipient}>
