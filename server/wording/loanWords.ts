@@ -20,7 +20,7 @@ const en = {
   backNote: (costs: string) => `${costs} of it is for your operating costs, and is paid before the lenders`,
   netNote: "the lessee pays the operating costs",
   lienEnd: "The lien ends by",
-  lienNote: "or pay off sooner, after the first month, without a premium",
+  lienNote: (day: string) => `or pay off sooner without a premium, from noon UTC on ${day}`,
   date: "Payment date",
   columns: {
     rentAssets: "Rent",
@@ -80,7 +80,7 @@ const ja: typeof en = {
   backNote: (costs) => `うち${costs}は運営実費に充てる運営報酬で、貸し手より先に支払われます`,
   netNote: "運営実費はリース先が負担します",
   lienEnd: "担保権の最終日",
-  lienNote: "1か月経過後は、手数料なしで繰上完済できます",
+  lienNote: (day) => `${day}の正午（UTC）以降は、手数料なしで繰上完済できます`,
   date: "分配日",
   columns: {
     rentAssets: "賃料",

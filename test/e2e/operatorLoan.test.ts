@@ -3,7 +3,7 @@ import { id, ZeroAddress } from "ethers";
 import type { Page } from "playwright-core";
 
 import { scaledMs } from "../../server/base/timeLimit.ts";
-import { contractsAt, send } from "../../server/protocol/contracts.ts";
+import { answerOrRefusal, contractsAt, send } from "../../server/protocol/contracts.ts";
 import { DAY_SEC } from "../../server/protocol/seconds.ts";
 import { headAt } from "../../world/blockTime.ts";
 import { fund } from "../../world/seed.ts";
@@ -35,6 +35,7 @@ describe("an operator's own loan", function () {
     received: number;
     closingAt: number;
     lienEnd: string;
+    payOffDay: string;
     rows: string[][];
     figures: string[];
     balance: number;
@@ -142,6 +143,7 @@ describe("an operator's own loan", function () {
       figures: await Promise.all(FIGURES.map((label) => figureOf(page, label))),
       balance: await balance(),
       lienEnd: await figureOf(page, "The lien ends by"),
+      payOffDay: /without a premium, from noon UTC on (.*)/.exec(await loan.innerText())![1]!,
       rows: await Promise.all((await loan.locator("tbody tr").all()).map((row) => row.locator("td").allInnerTexts())),
     };
     expect(promised.rows).to.have.length(36);
@@ -208,6 +210,16 @@ describe("an operator's own loan", function () {
     expect(await clickCount()).to.be.at.most(MAX_CLICK_COUNT);
     await page.getByTestId("next-step").getByText("Watch your fleet").waitFor();
     expect(await page.getByTestId("next-step").count()).to.equal(1);
+  });
+
+  it("has a button for its payoff, with the first day that the offer named and the contract keeps", async () => {
+    expect(await figureOf(page, "Can be paid off from")).to.equal(promised.payOffDay);
+    const facility = await contracts().registry.lienHolder(lotId);
+    const refusal = await answerOrRefusal(contracts().facility(facility).redemptionAssets());
+    expect(refusal).to.have.nested.property("facts.callableAt", BigInt(dayAtOf(promised.payOffDay) + DAY_SEC / 2));
+    await press(page, "Pay off the loan");
+    await page.getByRole("dialog").getByText("The facility can be repaid early from").waitFor();
+    await page.getByRole("button", { name: "Not now" }).click();
   });
 
   it("brings its first month's money in the demo, and still shows the lien's last day", async () => {

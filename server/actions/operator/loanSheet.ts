@@ -44,7 +44,7 @@ export function loanFiguresOf(loan: Loan, language: Language, format: Formatter)
       value: amount(least.backAssets),
       note: costs === null ? words.netNote : words.backNote(amount(least.costsAssets)),
     },
-    { label: words.lienEnd, value: day(loan.lienEndAt), note: words.lienNote },
+    { label: words.lienEnd, value: day(loan.lienEndAt), note: words.lienNote(day(loan.callableAt)) },
   ];
 }
 

@@ -86,6 +86,11 @@ export function loanOf(
   return {
     file,
     closingAt,
+    /** From then on the loan can be paid off. An earlier draw does not bring it forward. */
+    callableAt: facilityTermsOf(
+      deal,
+      deal.fees.map(() => OPERATOR),
+    ).callableAt,
     /** The last whole day before the rent of the first date can be invoiced. */
     lastDrawAt: periodStartAt(leased.lease, closing.first + 1) - DAY_SEC,
     openInvoices: openInvoicesOf(leased, closing, closingAt),

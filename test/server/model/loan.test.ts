@@ -208,6 +208,11 @@ describe("the loan on a leased lot", () => {
     expect(sheetOf(lotWith(), "2027-02-23").terms.join()).to.match(/draw on 2027-03-15.*by 2027-03-31/);
   });
 
+  it("names the first day of a payoff, which counts from the closing day and not from an earlier draw", () => {
+    expect(largestLoan(lotWith(), at("2027-02-20")).closingAt).to.equal(BigInt(at("2027-02-20T12:00Z")));
+    expect(sheetOf(lotWith(), "2027-02-20").figures.at(-1)!.note).to.match(/from noon UTC on 2027-03-20$/);
+  });
+
   it("closes too early more than 14 days ahead, and too late once its first month is invoiced", () => {
     const closingAt = at("2027-02-15T12:00Z");
     expect(["2027-01-31T23:00Z", "2027-02-01"].map((time) => isTooEarly(at(time), closingAt))).to.deep.equal([

@@ -62,6 +62,8 @@ export const financingWords = withLabels({
     waitingNote: (fee: string) => `${fee} of it is your fee for operating costs`,
     feeLead: (name: string) => `Your fee for operating costs, and anything else that ${name} owes you.`,
     lienNote: "if all rent is paid when due; you then release the lot here",
+    payOff: "Pay off the loan",
+    payOffFrom: "Can be paid off from",
     othersTitle: "Pledge to another's facility",
     othersLead:
       "Such a facility takes all rent, and its investors or its borrower keep what is spare. That usually costs far more than a loan of your own.",
@@ -184,6 +186,8 @@ export const financingWords = withLabels({
     waitingNote: (fee) => `うち${fee}は運営報酬です`,
     feeLead: (name) => `運営報酬など、${name}から受け取れる額です。`,
     lienNote: "賃料が期日どおりに支払われた場合。解除はこのページで行います",
+    payOff: "借入を一括返済する",
+    payOffFrom: "一括返済できる最初の日",
     othersTitle: "他者の案件に担保提供する",
     othersLead:
       "案件が賃料の全額を受け取り、余剰はその投資家または借り手のものになります。通常、ご自身の融資よりはるかに割高です。",

@@ -12,12 +12,15 @@ import { Figure } from "../../../components/Figure.tsx";
 import { Money } from "../../../components/Money.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { WalletFailure } from "../../../components/WalletFailure.tsx";
+import { deadlineText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { financingActions } from "./financingActions.ts";
 import { financingWords } from "../../../parts/servicing/financingWords.ts";
+import { mayPayOff } from "../../../parts/servicing/mayPayOff.ts";
 import { RunningDebt } from "../../../parts/servicing/RunningDebt.tsx";
 import { useChainQuery } from "../../../parts/servicing/useChainQuery.ts";
 import { usePriceFormatter } from "../../../parts/servicing/usePriceFormatter.ts";
+import { useWallet } from "../../../wallet/wallet.tsx";
 
 /** A running loan, for its borrower. */
 export function OwnLoanPart({ lot, advance, of }: { lot: LotDetail; advance: Advance; of: Facility }) {
@@ -29,10 +32,16 @@ export function OwnLoanPart({ lot, advance, of }: { lot: LotDetail; advance: Adv
     standingOf(context, facility, BigInt(lot.lotId)),
   );
   const withdraw = planned(words.withdraw, (context) => planDrawnWithdrawal(context, facility, asset));
+  const canPayOff = mayPayOff(of, useWallet().account);
+  const payOff = planned(words.payOff, async (context) => {
+    const { payOff: action } = await import("../../../../server/actions/workout/payoff.ts");
+    return await action.plan(context, { facility });
+  });
   const buttons = (
     <Group gap="sm">
       {(error !== null || (data?.waitingAssets ?? 0n) > 0n) && <ActionButton action={withdraw} />}
       {advance.releaseObstacles.length === 0 && <ActionButton action={financingActions(words, lot, advance).release} />}
+      {canPayOff && <ActionButton action={payOff} variant="default" />}
       <Button component={Link} href={`/sponsor/facilities/${facility}`} variant="default">
         {words.toServicing}
       </Button>
@@ -55,6 +64,11 @@ export function OwnLoanPart({ lot, advance, of }: { lot: LotDetail; advance: Adv
           {data !== undefined && state !== "Enforcement" && (
             <Figure label={LOAN_WORDS[language].lienEnd} note={words.lienNote}>
               {format.day(String(data.lienEndAt))}
+            </Figure>
+          )}
+          {canPayOff && of.callableAt !== null && state !== "Enforcement" && (
+            <Figure label={words.payOffFrom} note={deadlineText(of.callableAt, language)}>
+              {format.day(of.callableAt)}
             </Figure>
           )}
         </RunningDebt>
