@@ -400,6 +400,20 @@ describe("investor's story", function () {
     expect((await cash()) - before).to.be.within(39n * UNIT, 40n * UNIT);
   });
 
+  it("cancels an order, and is told that cancelling all reaches every tranche", async () => {
+    await page.goto(tradeHref(stage.performing, 0));
+    await panel().getByText("Sell", { exact: true }).click();
+    await page.getByRole("button", { name: "Name your own price" }).click();
+    await field("Shares").fill("2");
+    await field("Price per share").fill("1.05");
+    await act("Place an order");
+    await page.getByRole("button", { name: "Cancel all, in every tranche" }).click();
+    const dialog = page.getByRole("dialog");
+    await dialog.getByText("Open orders for RB1A").waitFor();
+    await dialog.getByRole("button", { name: "Not now" }).click();
+    expect(await act("Cancel")).to.contain("You cancelled your order for 2.00 RB1A.");
+  });
+
   it("sends shares with the plain form that every action has", async () => {
     const receiver = stage.job.world.cast.investors[0]!.address;
     const before = await senior().balanceOf(receiver);

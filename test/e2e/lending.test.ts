@@ -160,7 +160,7 @@ describe("a deposit and a loan, from start to end", function () {
     await show("Money lent", "/portfolio");
     await page.getByRole("main").getByRole("link", { name: "Withdraw" }).click();
     await page.getByRole("button", { name: /^You withdraw: Max/ }).click();
-    expect(await act("Review withdrawal")).to.contain("You withdrew all that you lent.");
+    expect(await act("Review withdrawal")).to.match(/You received [\d,.]+ tUSD\./);
     expect([...(await contracts().markets.position(market().id, visitor.account))]).to.deep.equal([0n, 0n, 0n]);
     expect(await readBalance(market().collateralToken)).to.equal(start.shares);
   });

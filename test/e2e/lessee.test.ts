@@ -6,7 +6,7 @@ import type { Page } from "playwright-core";
 
 import { lookAt } from "./looking.ts";
 import { theStage, type Newcomer, type Stage } from "./stage.ts";
-import { confirmAll, unfold } from "./visiting.ts";
+import { confirm, confirmAll, unfold } from "./visiting.ts";
 
 // A visitor tries the lessee's role, from the offer to a paid invoice. A paying agent pays one for it.
 
@@ -101,7 +101,8 @@ describe("a lessee", function () {
     await agent.page.getByLabel("Lessee that you pay for").fill(paidFor);
     await button("Pay", agent.page).click();
     await agent.page.getByRole("row", { name: "Payee of" }).getByText(stage.job.world.cast.operator.address).waitFor();
-    await confirmAll(agent.page);
+    await confirm(agent.page);
+    await agent.page.getByTestId("done").getByText(`You paid invoice RB-${leaseId}-002.`).waitFor();
     await agent.context.close();
     expect((await status()).owedAssets).to.equal(0n);
     await nextStep("Follow your lease").waitFor();

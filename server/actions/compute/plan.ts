@@ -1,9 +1,10 @@
 import type { TransactionReceipt } from "ethers";
 
-import { plainEvent, type PlainEvent } from "../../protocol/plainEvent.ts";
+import type { PlainEvent } from "../../protocol/plainEvent.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import type { ActionContext, Call, Effect, Plan } from "../action.ts";
 import { amount, figureText, type Figure, type Text } from "../figures.ts";
+import { listEvents } from "../receipts.ts";
 import { shownPrice } from "../../wording/shownAmounts.ts";
 import { period } from "../quantities.ts";
 import { approvalSteps, demandHeld, holdingOf, walletEffect } from "../stablecoin/wallet.ts";
@@ -58,15 +59,11 @@ export function numbered({ en, ja }: Text, place: number, { length }: readonly u
 
 /** The arguments of the market's events of one name. */
 export function eventsIn<Name extends PlainEvent<"compute">["name"]>(
-  { deployment }: ActionContext,
+  context: ActionContext,
   receipts: readonly TransactionReceipt[],
   name: Name,
 ) {
-  const events = receipts
-    .flatMap(({ logs }) => logs)
-    .filter(({ address }) => address.toLowerCase() === deployment.addresses.compute!.toLowerCase())
-    .flatMap((log) => plainEvent(deployment.addresses, "compute", log) ?? [])
-    .filter((event) => event.name === name);
+  const events = listEvents(context, receipts, "compute").filter((event) => event.name === name);
   return events.map(({ args }) => args) as Extract<PlainEvent<"compute">, { name: Name }>["args"][];
 }
 

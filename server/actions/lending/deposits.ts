@@ -97,7 +97,8 @@ export async function planWithdrawal(
   const call = contracts.markets.withdraw.populateTransaction(market.params, assets, shares, account, account);
   return {
     heading: label,
-    done,
+    // Interest and losses decide what all of a deposit is.
+    ...(!told.isAll && { done }),
     steps: [...swept.steps, { ...(await stepOf(label, call)), ...notes }],
     effects: [
       { ...walletEffect(cash, after.movedAssets), ...(!told.isAll && { moved: undefined }) },

@@ -1,17 +1,42 @@
+import type { TransactionReceipt } from "ethers";
+
 import { owedAssets } from "../../model/market.ts";
 import { min } from "../../protocol/bigints.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { defineAction, stepOf, type ActionContext } from "../action.ts";
-import { change } from "../figures.ts";
+import { change, figureText, type Text } from "../figures.ts";
 import { folded, leading } from "../ranks.ts";
-import { holdingOf, walletEffect } from "../stablecoin/wallet.ts";
+import { listEvents } from "../receipts.ts";
+import { holdingOf, unitOf, walletEffect } from "../stablecoin/wallet.ts";
 import { LOAN_WORDS } from "./loanPreview.ts";
 import { marketNow, type MarketPlace } from "./marketNow.ts";
 import { MARKET_FIELDS, MARKET_TITLES } from "./markets.ts";
 
 // What a borrower does with the income of its posted shares.
 
-const REPAID = { en: "Your shares' payments went to the loan.", ja: "分配金を返済に充てました。" };
+const NOTHING_SWEPT = {
+  en: "This repaid nothing, because no payments or no debt were left.",
+  ja: "分配金または債務が残っていなかったため、返済は行われませんでした。",
+};
+
+/** How much of the payments of the account's shares these receipts took for each loan. The keeper may have come first. */
+export async function describeSweeps(context: ActionContext, receipts: readonly TransactionReceipt[]): Promise<Text> {
+  const sweeps = listEvents(context, receipts, "markets")
+    .flatMap((event) => (event.name === "TakeIncome" ? [event.args] : []))
+    .filter(({ onBehalf, assets }) => BigInt(onBehalf) === BigInt(context.account) && assets > 0n)
+    .filter(({ receiver }) => BigInt(receiver) === BigInt(context.deployment.addresses.markets));
+  if (sweeps.length === 0) return NOTHING_SWEPT;
+  const amounts = await Promise.all(
+    sweeps.map(async ({ id, assets }) => {
+      const { loanToken } = await context.contracts.markets.idToMarketParams(id);
+      return figureText(change(0n, assets, await unitOf(context, loanToken)).after);
+    }),
+  );
+  return {
+    en: `Your shares' payments repaid ${amounts.join(" and ")}.`,
+    ja: `分配金から${amounts.join("と")}を返済しました。`,
+  };
+}
 
 async function readIncome(context: ActionContext, market: MarketPlace) {
   const { contracts, account } = context;
@@ -64,7 +89,7 @@ export const repayFromIncome = defineAction({
     const call = contracts.markets.repayFromIncome.populateTransaction(market.params, account);
     return {
       steps: [await stepOf(MARKET_TITLES.repayFromIncome, call)],
-      done: REPAID,
+      done: (receipts) => describeSweeps(context, receipts),
       effects: [
         { label: LOAN_WORDS.income, ...change(incomeAssets, -repaidAssets, cash) },
         leading({ label: LOAN_WORDS.debt, ...change(debtAssets, -repaidAssets, cash) }),

@@ -4,7 +4,7 @@ import type { Portfolio } from "../../schemas/money.ts";
 import type { ActionContext, Plan } from "../action.ts";
 import { amount, type Text } from "../figures.ts";
 import type { MarketPlace } from "../lending/marketNow.ts";
-import { claimIncome, repayFromIncome } from "../lending/income.ts";
+import { claimIncome, describeSweeps, repayFromIncome } from "../lending/income.ts";
 import { claim } from "./shares.ts";
 import { tryPlan } from "../trial.ts";
 import { holdingOf, walletEffect } from "../stablecoin/wallet.ts";
@@ -18,6 +18,7 @@ const WORDS = {
     ja: `担保に差し入れた${symbol}の分配金`,
   }),
   repaid: (symbol: string) => ({ en: `Repay with the payments of ${symbol}`, ja: `${symbol}の分配金で返済` }),
+  of: ({ en, ja }: Text, symbol: string) => ({ en: `${en} (${symbol})`, ja: `${ja}（${symbol}）` }),
   refused: (source: Text) => ({
     en: `${source.en}: this cannot be claimed now, and stays yours. Claim again afterwards to see the reason.`,
     ja: `${source.ja}は現在受け取れませんが、受け取る権利は失われません。完了後に再度お手続きいただくと、理由が表示されます。`,
@@ -105,7 +106,8 @@ export async function repayAllPlan(context: ActionContext, loans: Portfolio["loa
   for (const { marketId, symbol } of repayableLoans(loans)) {
     try {
       const plan = await repayFromIncome.plan(context, { market: await marketOf(context, marketId) });
-      ready.push({ ...plan, label: WORDS.repaid(symbol) });
+      const effects = plan.effects.map(({ label, ...effect }) => ({ ...effect, label: WORDS.of(label, symbol) }));
+      ready.push({ ...plan, effects, label: WORDS.repaid(symbol) });
     } catch (error) {
       // An interrupted plan has already used this loan's payments.
       if (!(error instanceof Refusal) || !NOTHING_TO_REPAY.includes(error.code)) throw error;
@@ -113,5 +115,9 @@ export async function repayAllPlan(context: ActionContext, loans: Portfolio["loa
   }
   if (ready.length === 0) throw new Refusal("Invest_NoIncome", { account: context.account });
   const steps = ready.flatMap((plan) => plan.steps.map((step) => ({ ...step, label: plan.label })));
-  return { steps, effects: ready.flatMap(({ effects }) => effects), done: ready[0]!.done! };
+  return {
+    steps,
+    effects: ready.flatMap(({ effects }) => effects),
+    done: (receipts) => describeSweeps(context, receipts),
+  };
 }

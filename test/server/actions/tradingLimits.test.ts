@@ -400,12 +400,13 @@ describe("the limits of a trade's preview", () => {
     casesOf({}, () => amountsAt(1n, 0n, true, false))("refuses no price", {}, "Order_NoPrice");
     casesOf(usual, ({ context }) => cancelPlan(context, ASK))("cancels no order of another", {}, "Invest_NotMaker");
     const served = { api: { request: () => Promise.resolve({ order: { ...ASK, maker: at("me") } }) } };
-    const checkHash = casesOf({ ...usual, ...served }, async ({ context }) =>
+    const unfilled = { ...usual, "exchange.hashOf": id("order"), "exchange.filledShares": 0n };
+    const checkHash = casesOf({ ...unfilled, ...served }, async ({ context }) =>
       outlineOf(await cancel.plan(context, { hash: id("order") })),
     );
     checkHash("cancels the order of a hash", { "exchange.hashOf": id("order") }, "cancel()");
     checkHash("cancels no other that the server gives for it", { "exchange.hashOf": id("other") }, "Seen_Changed");
-    const checkListed = casesOf(usual, async ({ context }) =>
+    const checkListed = casesOf(unfilled, async ({ context }) =>
       outlineOf(await cancelPlan(context, { ...ASK, maker: at("me") }, "0x"), { unsigned: /no valid signature/ }),
     );
     checkListed("cancels a listed order", {}, "cancel()");

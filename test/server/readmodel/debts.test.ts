@@ -144,8 +144,13 @@ describe("an account with a loan and a deposit", function () {
   it("repays with those payments, and then claims the rest", async () => {
     const portfolio = await portfolioOf(borrower);
     const { borrowAssets, incomeAssets } = portfolio.loans[0]!;
-    for (const { to, data } of callsOf(await repayAllPlan(context, portfolio.loans)))
-      await send(borrower.connect(world.provider).sendTransaction({ to, data }));
+    const plan = await repayAllPlan(context, portfolio.loans);
+    expect(plan.effects.map(({ label }) => label.en.endsWith(" (RB1A)"))).to.deep.equal([true, true]);
+    const receipts = [];
+    for (const { to, data } of callsOf(plan))
+      receipts.push(await send(borrower.connect(world.provider).sendTransaction({ to, data })));
+    const ending = typeof plan.done === "function" ? await plan.done(receipts) : plan.done;
+    expect(ending?.en).to.contain(`repaid ${exactText(BigInt(incomeAssets), 6).replace(/(\.\d\d)\d*/, "$1")}`);
     expect(Number(BigInt(borrowAssets) - (await ownLoan()).owed)).to.be.closeTo(Number(incomeAssets), 100);
     expect(callsOf(await claimAllPlan(context, portfolio))).to.have.length(1);
     expect(await repayAllPlan(context, portfolio.loans).catch(String)).to.include("Invest_NoIncome");

@@ -1,4 +1,4 @@
-import { cancelAllPlan, cancelPlan } from "../../../../server/actions/trading/orders.ts";
+import { cancelAllPlan, cancelPlan, isLive } from "../../../../server/actions/trading/orders.ts";
 import { priceWad } from "../../../../server/model/book.ts";
 import type { OrderRecord } from "../../../../server/schemas/exchange.ts";
 import { ActionButton } from "../../../action/action.tsx";
@@ -23,12 +23,7 @@ export function OwnOrders({ facility, of }: TradeProps) {
   return (
     <Fold title={`${words.orders} · ${of.symbol}`} isSection isOpen={openCount > 0}>
       {openCount > 0 && (
-        <ActionButton
-          action={planned(words.cancelAllTitle, (context) => cancelAllPlan(context, openCount))}
-          size="xs"
-          variant="default"
-          mb="xs"
-        >
+        <ActionButton action={planned(words.cancelAllTitle, cancelAllPlan)} size="xs" variant="default" mb="xs">
           {words.cancelAll}
         </ActionButton>
       )}
@@ -42,9 +37,6 @@ export function OwnOrders({ facility, of }: TradeProps) {
     </Fold>
   );
 }
-
-/** Whether the order can still be cancelled. */
-const isLive = (status: OrderRecord["status"]) => !["Expired", "Cancelled", "Filled", "NonceVoid"].includes(status);
 
 function columnsOf(formatter: TradeFormatter): Column<OrderRecord>[] {
   const { words, price, shares } = formatter;
