@@ -14,6 +14,7 @@ import { readingDomain } from "../protocol/telemetry/reading.ts";
 import { reportCall, reportFrom } from "../protocol/telemetry/report.ts";
 import type { DeviceProof } from "../protocol/telemetry/proof.ts";
 import { epochEndAt } from "../protocol/units.ts";
+import type { ReadAbsence } from "./absence.ts";
 import { nodeKeyHashes, nodeKeys, rootHistory, type NodeKeys, type RegistryChain } from "./lotRecord.ts";
 import type { ProofOrigin } from "./proofFile.ts";
 import type { ProofEvidence } from "./proofSteps.ts";
@@ -27,7 +28,7 @@ export type SearchOrigin = ProofOrigin & { readonly startBlock?: number | undefi
 
 /** What a proof says about its report. The proof of a report without leaves names no epoch. */
 type NamedReport = Pick<DeviceProof, "reportHash" | "transactionHash"> & { readonly epoch?: string | undefined };
-type FiledReport = Pick<ProofEvidence, "standing" | "report"> & { readonly blockNumber: number };
+type FiledReport = Pick<ProofEvidence, "standing" | "report" | "filing"> & { readonly blockNumber: number };
 
 interface Chain extends RegistryChain {
   readonly provider: JsonRpcApiProvider;
@@ -72,7 +73,27 @@ export async function chainEvidence(
     ...report,
     ...(keys && { nodeKey: nodeKey ?? null }),
     ...(root && devices && { identity: { root, devices } }),
+    boardName: named?.[leaf.device.deviceIndex]?.name,
   };
+}
+
+/** The chain's facts about the report and the lot of an absence, or the reason why the node lacks them. */
+export async function absenceEvidence(
+  provider: JsonRpcApiProvider,
+  origin: SearchOrigin,
+  { absence, epoch }: ReadAbsence,
+): Promise<ProofEvidence> {
+  try {
+    const chain = await openChain(provider, origin);
+    const filed = await reportOn(chain, { ...absence, epoch });
+    const [lotId, at] = [BigInt(absence.lotId), await present(chain)];
+    const lot = (await hasLot(chain, lotId, at)) ? await chain.contracts.registry.lot(lotId, at) : undefined;
+    return { ...filed, gpuCount: Number(lot?.gpuCount ?? 0) };
+  } catch (error) {
+    const missingHistory = missingHistoryIn(error);
+    if (missingHistory === undefined) throw error;
+    return { missingHistory };
+  }
 }
 
 /** The report that a proof names, with its block. Throws if the node cannot show whether it is on the chain. */
@@ -174,8 +195,9 @@ async function isRuledOut({ telemetry, head, blocks }: Chain, epoch: bigint | un
   return opened.done !== true;
 }
 
-async function standingOf(chain: Chain, { args, blockNumber }: SubmittedEvent.Log): Promise<FiledReport> {
+async function standingOf(chain: Chain, event: SubmittedEvent.Log): Promise<FiledReport> {
   const { telemetry, head } = chain;
+  const { args, blockNumber, transactionHash } = event;
   // An event's arguments are frozen, but a call writes into its arguments: so this makes a copy.
   const report = reportFrom(args.report);
   const at = await present(chain);
@@ -184,17 +206,22 @@ async function standingOf(chain: Chain, { args, blockNumber }: SubmittedEvent.Lo
     telemetry.challengeSec(at),
   ]);
   const isOver = BigInt(head.timestamp) >= args.submittedAt + challengeSec;
-  return { standing: isFiled ? (isOver ? "Final" : "Submitted") : null, report, blockNumber };
+  const filing = { reportHash: args.reportHash, transactionHash };
+  return { standing: isFiled ? (isOver ? "Final" : "Submitted") : null, report, filing, blockNumber };
 }
 
 async function keysOn(chain: Chain, nodeIds?: readonly bigint[]): Promise<NodeKeys> {
   return await nodeKeys(chain, nodeIds, await present(chain));
 }
 
+async function hasLot({ contracts }: Chain, lotId: bigint, at: { blockTag: number }): Promise<boolean> {
+  return lotId >= 1n && lotId <= (await contracts.registry.lotCount(at));
+}
+
 /** The identity root that a lot had at a block; undefined if there is no such lot. */
 async function rootBefore(chain: Chain, lotId: bigint, block: number): Promise<Hex | undefined> {
   const at = await present(chain);
-  if (lotId < 1n || lotId > (await chain.contracts.registry.lotCount(at))) return undefined;
+  if (!(await hasLot(chain, lotId, at))) return undefined;
   const { first, swaps } = await rootHistory(chain, lotId, at);
   return swaps.findLast(({ blockNumber }) => blockNumber <= block)?.root ?? first;
 }

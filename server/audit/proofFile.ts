@@ -5,7 +5,7 @@ import { ruleOf } from "../protocol/files/firstFault.ts";
 import { requireModestJson } from "../protocol/files/json.ts";
 import { Address, strict } from "../protocol/schemaTypes.ts";
 import type { DeviceProof } from "../protocol/telemetry/proof.ts";
-import { Refusal } from "../protocol/refusal.ts";
+import { Refusal, demand } from "../protocol/refusal.ts";
 
 // A file with the proof of one device's hour, and the chain and contracts that it is about. The file itself names
 // these, so a verifier must compare them with the ones it knows.
@@ -31,8 +31,11 @@ export function proofFileText({ chainId, telemetry, registry }: ProofOrigin, pro
   return JSON.stringify({ kind: KIND, chainId, telemetry, registry, proof }, null, 2);
 }
 
-/** Reads a proof file, or a proof from the API, which does not name its contracts: `origin` is undefined then. */
-export function readProofFile(text: string): { origin: ProofOrigin | undefined; proof: unknown } {
+/**
+ * Reads a proof file, or a proof from the API, which does not name its contracts: `origin` is undefined then. Refuses a
+ * file that names other contracts than the `known` ones.
+ */
+export function readProofFile(text: string, known?: ProofOrigin): { origin: ProofOrigin | undefined; proof: unknown } {
   let json: unknown;
   try {
     requireModestJson(text);
@@ -46,5 +49,15 @@ export function readProofFile(text: string): { origin: ProofOrigin | undefined; 
     throw new Refusal("Proof_OtherFile", { at: first?.instancePath ?? "", rule: ruleOf(first) });
   }
   const { chainId, telemetry, registry, proof } = json;
-  return { origin: { chainId, telemetry, registry }, proof };
+  const origin = { chainId, telemetry, registry };
+  demand(known === undefined || isSameOrigin(origin, known), "Proof_OtherSystem", origin);
+  return { origin, proof };
+}
+
+function isSameOrigin(one: ProofOrigin, other: ProofOrigin): boolean {
+  return (
+    one.chainId === other.chainId &&
+    one.telemetry.toLowerCase() === other.telemetry.toLowerCase() &&
+    one.registry.toLowerCase() === other.registry.toLowerCase()
+  );
 }

@@ -55,6 +55,12 @@ export interface ProofEvidence {
   readonly report?: ReportFacts;
   /** The state of that report; null: the chain has no report with that hash for the epoch. */
   readonly standing?: "Submitted" | "Final" | null;
+  /** That report's hash and transaction, if the source has them. Without them, those in a proof are unchecked. */
+  readonly filing?: Pick<DeviceProof, "reportHash" | "transactionHash">;
+  /** The number of GPUs in the lot; 0: the registry has no such lot. Only a proof of absence needs it. */
+  readonly gpuCount?: number;
+  /** The name that was published for the GPU's place. It is the GPU's name only if it gives the leaf's anchor. */
+  readonly boardName?: string | undefined;
   /** The key of the reading's node, as registered; null: the registry has no such node. */
   readonly nodeKey?: { readonly x: Hex; readonly y: Hex } | null;
   /** The lot's identity root on the chain, and the devices that were published under it. */

@@ -11,6 +11,7 @@ import { formatAssets } from "../../server/protocol/units.ts";
 import { newOperator } from "../server/audit/lots.ts";
 import { PRUNED } from "../server/forgetfulNode.ts";
 import { checkLateMap, proveFromMap, weighPages } from "./gpuMap.ts";
+import { RESULT_CASES } from "./proofResults.ts";
 import { theStage, type Newcomer, type Stage } from "./stage.ts";
 import { confirmAll, unfold } from "./visiting.ts";
 
@@ -127,6 +128,8 @@ describe("an auditor", function () {
       for (const [path, bytes] of await weighPages(page, stage.performing, lotCount))
         expect(bytes, path).to.be.at.most(300_000);
     });
+
+  for (const [name, check] of Object.entries(RESULT_CASES)) it(`sees that a result ${name}`, () => check(page));
 
   it("proves a GPU's hour, each step from the node's signature to the chain", async () => {
     await page.goto("/audit");

@@ -20,7 +20,7 @@ export async function proveFromMap(page: Page, facility: string): Promise<void> 
   for (const key of ["Home", "ArrowDown", "ArrowRight", "ArrowUp"]) await page.keyboard.press(key);
   expect(await page.locator(".gpu-reading h3").innerText()).to.equal("GPU 2");
   await page.keyboard.press("Enter");
-  await shown(page, "GPU 2 of lot 1,");
+  await shown(page, "GPU 1 of lot 1,");
   await page.locator("[data-tone=good]").waitFor(SHOWN);
   await settled(page);
   // A lot of which no report is due is no failure, and the form has the only button for a proof.

@@ -38,8 +38,11 @@ export interface Drawing {
   html(node: unknown, language: string, answers?: KeptAnswers): string;
 }
 
-/** Loads the exports of a module's source, in which `h` makes an element and paths begin with `/web`. */
-export async function buildPortal<Exports>(source: string): Promise<Exports & Drawing> {
+/**
+ * Loads the exports of a module's source, in which `h` makes an element and paths begin with `/web`. With `isUnfolded`,
+ * every fold is open.
+ */
+export async function buildPortal<Exports>(source: string, { isUnfolded = false } = {}): Promise<Exports & Drawing> {
   const outDir = mkdtempSync(join(tmpdir(), "rackbond-parts-"));
   process.once("exit", () => rmSync(outDir, { recursive: true, force: true }));
   await build({
@@ -51,7 +54,11 @@ export async function buildPortal<Exports>(source: string): Promise<Exports & Dr
       {
         name: "entry",
         resolveId: (id) => (id === "portal" ? id : null),
-        load: (id) => (id === "portal" ? DRAWING + source : null),
+        load(id) {
+          if (isUnfolded && id.endsWith("/components/Fold.tsx"))
+            return "export const Fold = ({ children }) => children;";
+          return id === "portal" ? DRAWING + source : null;
+        },
       },
     ],
     ssr: { noExternal: true },

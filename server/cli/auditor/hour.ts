@@ -5,21 +5,13 @@ import type { JsonRpcProvider } from "ethers";
 import { connectFirst } from "../../chain/provider.ts";
 import { Failure } from "../../base/failure.ts";
 import type { Summary } from "../../schemas/api.ts";
-import { chainEvidence, filedReport, type SearchOrigin } from "../../audit/chainEvidence.ts";
-import {
-  AbsenceProofSchema,
-  requireForm,
-  verifyAbsence,
-  type AbsenceProof,
-  type DeviceProof,
-} from "../../protocol/telemetry/proof.ts";
+import { isAbsence, proveAbsence, readAbsence } from "../../audit/absence.ts";
+import { absenceEvidence, chainEvidence, type SearchOrigin } from "../../audit/chainEvidence.ts";
+import type { DeviceProof } from "../../protocol/telemetry/proof.ts";
 import { proofFileText, readProofFile } from "../../audit/proofFile.ts";
 import { proveHour, type ProvenHour } from "../../audit/proofSteps.ts";
 import { servedBoards } from "../../audit/servedLots.ts";
-import { ZERO_BYTES32, type Hex } from "../../protocol/bytes.ts";
 import { utcText } from "../../protocol/calendar.ts";
-import { missingHistoryIn } from "../../protocol/history.ts";
-import { demand } from "../../protocol/refusal.ts";
 import { identityAnchor } from "../../protocol/telemetry/identity.ts";
 import { isSealed } from "../../protocol/telemetry/reading.ts";
 import { epochStartAt } from "../../protocol/units.ts";
@@ -45,46 +37,34 @@ export async function proveOneHour(options: HourOptions): Promise<VerbResult> {
   const { telemetry, registry } = deployment.addresses;
   const origin = { chainId: deployment.chainId, startBlock: deployment.startBlock, telemetry, registry };
   const api = options.api === undefined ? undefined : openApi({ api: options.api });
-  const given = await proofOf(options, api);
+  const given = await proofOf(options, origin, api);
   const provider = await connectFirst(options.rpc, deployment, { portal: options.api });
   try {
-    if (typeof given === "object" && given !== null && "below" in given)
-      return await proveAbsence(provider, origin, given as AbsenceProof);
+    if (isAbsence(given)) return await checkAbsence(provider, origin, given);
     const formed = await proveHour(given, {});
     const { proof } = formed;
     if (proof === undefined) return resultOf(formed);
-    if (options.out !== undefined) await writeFile(options.out, proofFileText(origin, proof));
     const boardsUnder = async (root: string) => api && (await servedBoards(api.read, root));
     const evidence = await chainEvidence(provider, origin, proof, boardsUnder);
-    return resultOf(await proveHour(proof, evidence), evidence.missingHistory);
+    const checked = await proveHour(proof, evidence);
+    // A false proof from a server is evidence against that server. A false file gets no copy.
+    if (options.out !== undefined && (options.proof === undefined || checked.verdict === "proven"))
+      await writeFile(options.out, proofFileText(origin, proof));
+    return resultOf(checked, evidence.missingHistory);
   } finally {
     provider.destroy();
   }
 }
 
 /** Checks the proof that a GPU did not report, as working papers have it. Throws the reason if it is false. */
-async function proveAbsence(
-  provider: JsonRpcProvider,
-  origin: SearchOrigin,
-  absence: AbsenceProof,
-): Promise<VerbResult> {
-  requireForm(AbsenceProofSchema, absence);
-  const { lotId, deviceIndex, reportHash } = absence;
-  const named = { ...absence, epoch: (absence.below ?? absence.above)?.leaf.epoch };
-  // A proof that contradicts itself is false whatever the node has.
-  const tree = { readingsRoot: absence.root as Hex, devicesReportingCount: BigInt(absence.leafCount) };
-  verifyAbsence({ ...tree, epoch: BigInt(named.epoch ?? 0), dataHash: ZERO_BYTES32 }, absence);
-  const filed = await filedReport(provider, origin, named).catch((error: unknown) => {
-    const missingHistory = missingHistoryIn(error);
-    if (missingHistory === undefined) throw error;
-    return { missingHistory };
-  });
-  if ("missingHistory" in filed)
-    return { json: { verdict: "open", ...filed }, lines: [`open: ${filed.missingHistory}`], isAmiss: true };
-  const { report, standing } = filed;
-  demand(report !== undefined && standing !== null, "Proof_NoReport", { reportHash });
-  verifyAbsence(report, absence);
-  const { epoch } = report;
+async function checkAbsence(provider: JsonRpcProvider, origin: SearchOrigin, given: unknown): Promise<VerbResult> {
+  const read = readAbsence(given);
+  const evidence = await absenceEvidence(provider, origin, read);
+  const epoch = proveAbsence(read, evidence);
+  const { missingHistory } = evidence;
+  if (epoch === undefined)
+    return { json: { verdict: "open", missingHistory }, lines: [`open: ${missingHistory!}`], isAmiss: true };
+  const { lotId, deviceIndex } = read.absence;
   return {
     json: { verdict: "proven", absent: { lotId, deviceIndex, epoch } },
     lines: [`proven: lot ${lotId}, index ${deviceIndex}, ${utcText(epochStartAt(epoch))}: did not report`],
@@ -111,8 +91,12 @@ function resultOf(proven: ProvenHour, missingHistory?: string): VerbResult {
   };
 }
 
-async function proofOf({ proof: file, gpu, hour }: HourOptions, api: PortalApi | undefined): Promise<unknown> {
-  if (file !== undefined) return readProofFile(await readBounded(file, MAX_PROOF_BYTES)).proof;
+async function proofOf(
+  { proof: file, gpu, hour }: HourOptions,
+  origin: SearchOrigin,
+  api: PortalApi | undefined,
+): Promise<unknown> {
+  if (file !== undefined) return readProofFile(await readBounded(file, MAX_PROOF_BYTES), origin).proof;
   if (gpu === undefined || api === undefined)
     throw new Failure(
       "Config_NoProof",

@@ -58,7 +58,7 @@ function signed(nodeId: bigint, indexes: readonly number[]): VerifiedReading {
 describe("an hour's proof, step by step", () => {
   let proof: DeviceProof;
   let absence: AbsenceProof;
-  let evidence: Required<Omit<ProofEvidence, "missingHistory">>;
+  let evidence: Required<Omit<ProofEvidence, "missingHistory" | "filing" | "gpuCount" | "boardName">>;
 
   before(async () => {
     const readings = [signed(1n, [0, 1, 2]), signed(2n, [3, 4])];

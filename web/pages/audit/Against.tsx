@@ -5,10 +5,8 @@ import { Warning } from "../../components/Warning.tsx";
 import { useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { proofWords } from "../../parts/fleet/auditProofWords.ts";
+import type { AgainstWhat } from "./comparison.ts";
 import type { TypedFacts } from "./evidence.ts";
-
-/** The source of the chain's facts: the API, the visitor's wallet, or facts that the visitor types. */
-export type AgainstWhat = "api" | "wallet" | "facts";
 
 interface AgainstProps {
   what: AgainstWhat;

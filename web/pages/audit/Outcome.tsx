@@ -14,6 +14,7 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { WhoSees } from "../../sealed/SealedNote.tsx";
 import { sealedWords } from "../../sealed/sealedWords.ts";
 import { proofWords } from "../../parts/fleet/auditProofWords.ts";
+import { findName } from "./anchors.ts";
 import { CheckedStep } from "./CheckedStep.tsx";
 import { NoHistory } from "./NoHistory.tsx";
 import { Notice } from "./Notice.tsx";
@@ -34,6 +35,8 @@ const TITLES = {
 interface OutcomeProps {
   hour: ProvenHour;
   evidence: ProofEvidence;
+  /** What the visitor typed for the GPU. */
+  askedName?: string | undefined;
   /** The chain's facts are still being requested. */
   isAsking: boolean;
   /** Downloads the identities of a large lot. */
@@ -41,17 +44,23 @@ interface OutcomeProps {
 }
 
 /** The result of a proof, and every step of it. */
-export function Outcome({ hour, evidence, isAsking, onIdentities }: OutcomeProps) {
+export function Outcome({ hour, evidence, askedName, isAsking, onIdentities }: OutcomeProps) {
   const words = useWords(proofWords);
   const { language } = useLanguage();
   const { steps, leaf } = hour;
+  const name = leaf && findName(leaf.device.deviceId, [evidence.boardName, askedName]);
   return (
     <>
       <Section
         title={words.verdict}
-        lead={leaf && words.placeOf(leaf.device.deviceIndex + 1, String(leaf.lotId), epochText(leaf.epoch, language))}
+        lead={leaf && words.placeOf(leaf.device.deviceIndex, String(leaf.lotId), epochText(leaf.epoch, language))}
       >
         {hour.verdict === "open" && evidence.missingHistory !== undefined ? <NoHistory /> : <Verdict hour={hour} />}
+        {name !== undefined && (
+          <Text size="sm" mt="sm" className="mono" style={{ overflowWrap: "anywhere" }}>
+            {name}
+          </Text>
+        )}
         {leaf !== undefined && <Hour leaf={leaf} />}
       </Section>
       <Section title={words.steps}>
@@ -192,14 +201,8 @@ function Shown({ name, hour, evidence }: { name: ProofStepName; hour: ProvenHour
         <Path hashes={hour.hashes} siblings={proof.proof} leafIndex={leaf.leafIndex} leafCount={proof.leafCount} />
       );
     case "publication":
-      return (
-        <Path
-          hashes={hour.readingHashes}
-          siblings={proof.signed.proof}
-          leafIndex={proof.signed.leafIndex}
-          leafCount={proof.signed.leafCount}
-        />
-      );
+      // The chain has no count of readings, so the one in the proof cannot be checked.
+      return <Path hashes={hour.readingHashes} siblings={proof.signed.proof} leafIndex={proof.signed.leafIndex} />;
     case "report":
       return (
         <>
@@ -208,13 +211,14 @@ function Shown({ name, hour, evidence }: { name: ProofStepName; hour: ProvenHour
         </>
       );
     case "standing":
+      if (evidence.filing === undefined) return null;
       return (
         <>
           {evidence.standing !== undefined && evidence.standing !== null && (
             <Text size="sm">{evidence.standing === "Final" ? words.stateFinal : words.stateSubmitted}</Text>
           )}
-          <Line label={words.report} value={proof.reportHash} />
-          <Line label={words.transaction} value={proof.transactionHash} />
+          <Line label={words.report} value={evidence.filing.reportHash} />
+          <Line label={words.transaction} value={evidence.filing.transactionHash} />
         </>
       );
     case "identity":
@@ -237,7 +241,7 @@ interface PathProps {
   hashes: readonly string[] | undefined;
   siblings: readonly string[];
   leafIndex: number;
-  leafCount: number;
+  leafCount?: number;
 }
 
 /** Every hash from a leaf to the root. */
@@ -246,9 +250,12 @@ function Path({ hashes, siblings, leafIndex, leafCount }: PathProps) {
   const { language } = useLanguage();
   const root = hashes?.at(-1);
   if (hashes === undefined || root === undefined) return null;
+  const index = countText(leafIndex, language);
   return (
     <>
-      <Hint isSmall>{words.leafPlace(countText(leafIndex, language), countText(leafCount, language))}</Hint>
+      <Hint isSmall>
+        {leafCount === undefined ? words.leaf(index) : words.leafPlace(index, countText(leafCount, language))}
+      </Hint>
       <Line label={words.rootHash} value={root} />
       <Fold title={words.showPath(String(hashes.length))}>
         <TableFrame label={words.stepPath}>

@@ -1,5 +1,5 @@
 import { useQuery } from "@tanstack/react-query";
-import { Autocomplete, Button, Group, Select, Stack, Tabs, Text, Textarea, TextInput } from "@mantine/core";
+import { Autocomplete, Button, Select, Stack, Tabs, Text, Textarea, TextInput } from "@mantine/core";
 import { useEffect, useRef, useState, type DragEvent, type SyntheticEvent } from "react";
 import { useSearchParams } from "wouter";
 import type { LotDetail } from "../../../server/schemas/api.ts";
@@ -7,11 +7,12 @@ import type { DeviceProof } from "../../../server/protocol/telemetry/proof.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import { isSealed } from "../../../server/protocol/telemetry/reading.ts";
 import { proofFileText, type ProofOrigin } from "../../../server/audit/proofFile.ts";
-import { ApiProblem, fetchAnswer, useApiQuery } from "../../api/api.tsx";
+import { ApiProblem, fetchAnswer, problemOf, useApiQuery } from "../../api/api.tsx";
 import { readChosenText } from "../../chosenText.ts";
 import { FileChooser } from "../../components/FileChooser.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
+import { Problem } from "../../components/States.tsx";
 import { Fault } from "../../components/Warning.tsx";
 import { epochText } from "../../format.ts";
 import { MOST_GPU_COUNT } from "../../gpus/cells.ts";
@@ -27,9 +28,22 @@ const SUGGESTED_COUNT = 40;
 const TRIED_COUNT = 8;
 const MOST_FILE_BYTES = 4 << 20;
 
+/** The text of a proof, which is empty while there is none. */
+export interface Taken {
+  readonly text: string;
+  /** What the visitor typed for the GPU, if the proof was requested from this server. */
+  readonly askedName?: string;
+}
+
+/** A request for a proof. It ends when an input changes or the next request begins, and its proof is dropped then. */
+interface ProofRequest {
+  isOpen: () => boolean;
+  take: (taken: Taken) => void;
+}
+
 interface ProofSourceProps {
   text: string;
-  onText: (text: string) => void;
+  onChange: (taken: Taken) => void;
   /** Called when a whole proof has arrived, rather than a change of its text. */
   onTaken: () => void;
   /** Called with whether the proof that the page's address names is still on its way. */
@@ -42,27 +56,41 @@ interface ProofSourceProps {
  * Lets the visitor choose a proof, by GPU and hour from this server or from a file, and shows its text, which can be
  * changed.
  */
-export function ProofSource({ text, onText, onTaken, onAwaited, origin }: ProofSourceProps) {
+export function ProofSource({ text, onChange, onTaken, onAwaited, origin }: ProofSourceProps) {
   const words = useWords(proofWords);
-  // The text as it was received, before any change.
-  const [fetched, setFetched] = useState("");
-  const take = (taken: string) => {
-    setFetched(taken);
-    onText(taken);
-    onTaken();
+  // The proof as it was received, before any change.
+  const [received, setReceived] = useState<Taken>();
+  const changeCount = useRef(0);
+  const root = useRef<HTMLDivElement>(null);
+  const change = (next: Taken) => {
+    changeCount.current++;
+    onChange(next);
+  };
+  const begin = (): ProofRequest => {
+    setReceived(undefined);
+    change({ text: "" });
+    const ownCount = changeCount.current;
+    const isOpen = () => changeCount.current === ownCount && root.current !== null;
+    const take = (taken: Taken) => {
+      if (!isOpen()) return;
+      setReceived(taken);
+      onChange(taken);
+      onTaken();
+    };
+    return { isOpen, take };
   };
   return (
-    <Stack gap="md">
+    <Stack ref={root} gap="md">
       <Tabs defaultValue="api">
         <Tabs.List mb="sm">
           <Tabs.Tab value="api">{words.fromApi}</Tabs.Tab>
           <Tabs.Tab value="file">{words.fromFile}</Tabs.Tab>
         </Tabs.List>
         <Tabs.Panel value="api">
-          <PickHour onProof={take} onAwaited={onAwaited} origin={origin} />
+          <PickHour begin={begin} onAwaited={onAwaited} origin={origin} />
         </Tabs.Panel>
         <Tabs.Panel value="file">
-          <DropFile onText={take} />
+          <DropFile begin={begin} />
         </Tabs.Panel>
       </Tabs>
       <Fold title={words.text}>
@@ -70,35 +98,34 @@ export function ProofSource({ text, onText, onTaken, onAwaited, origin }: ProofS
           aria-label={words.text}
           description={words.textHint}
           value={text}
-          onChange={(event) => onText(event.currentTarget.value)}
+          onChange={(event) => change({ text: event.currentTarget.value })}
           rows={8}
           spellCheck={false}
           classNames={{ input: "mono" }}
           styles={{ input: { fontSize: "0.75rem", whiteSpace: "pre", overflowX: "auto" } }}
         />
       </Fold>
-      {text !== "" && (
-        <Group gap="xs">
-          <Button variant="default" size="xs" onClick={() => saveFile(proofFile(text))}>
-            <Glyph name="download" size={14} />
-            <span style={{ marginInlineStart: 6 }}>{words.save}</span>
-          </Button>
-          {fetched !== "" && text !== fetched && (
-            <Button variant="subtle" size="xs" onClick={() => onText(fetched)}>
-              {words.restore}
-            </Button>
-          )}
-        </Group>
+      {received?.askedName !== undefined && text === received.text && (
+        <Button variant="default" size="xs" me="auto" onClick={() => saveFile(proofFile(text))}>
+          <Glyph name="download" size={14} />
+          <span style={{ marginInlineStart: 6 }}>{words.save}</span>
+        </Button>
+      )}
+      {received !== undefined && text !== received.text && (
+        <Button variant="subtle" size="xs" me="auto" onClick={() => change(received)}>
+          {words.restore}
+        </Button>
       )}
     </Stack>
   );
 }
 
 interface PickHourProps extends Pick<ProofSourceProps, "onAwaited" | "origin"> {
-  onProof: (text: string) => void;
+  /** Takes the result away, and begins a request. */
+  begin: () => ProofRequest;
 }
 
-function PickHour({ onProof, onAwaited, origin }: PickHourProps) {
+function PickHour({ begin, onAwaited, origin }: PickHourProps) {
   const words = useWords(proofWords);
   const { language } = useLanguage();
   const optionOf = useLotOption();
@@ -110,15 +137,21 @@ function PickHour({ onProof, onAwaited, origin }: PickHourProps) {
   const [chosenLot, setLot] = useState(asked.get("lot"));
   const [typed, setTyped] = useState(asked.get("device") ?? undefined);
   const [chosenHour, setHour] = useState(askedEpoch === undefined ? "" : hourText(BigInt(askedEpoch)));
-  const [failure, setFailure] = useState("");
+  const [failure, setFailure] = useState<string | ApiProblem>();
   const [isGetting, setGetting] = useState(false);
   const lotId = chosenLot ?? (lots.find(({ evidenceClass }) => evidenceClass > 0) ?? lots[0])?.lotId ?? "";
-  const { data: lot, isLoading: isLotLoading } = useApiQuery(
-    "/v1/lots/:lotId",
-    lotId === "" ? null : { params: { lotId } },
-  );
+  const {
+    data: lot,
+    isLoading: isLotLoading,
+    problem: lotProblem,
+  } = useApiQuery("/v1/lots/:lotId", lotId === "" ? null : { params: { lotId } });
   const isLarge = lot !== undefined && lot.gpuCount > MOST_GPU_COUNT;
+  const restart = () => {
+    setFailure(undefined);
+    return begin();
+  };
   const chooseLot = (chosen: string | null) => {
+    restart();
     setLot(chosen);
     setTyped(undefined);
   };
@@ -144,28 +177,30 @@ function PickHour({ onProof, onAwaited, origin }: PickHourProps) {
   useEffect(() => onAwaited(isAwaited), [isAwaited, onAwaited]);
   const prove = async (event: SyntheticEvent) => {
     event.preventDefault();
-    setFailure("");
+    const request = restart();
+    const fail = (reason: string | ApiProblem | undefined) => {
+      if (request.isOpen()) setFailure(reason);
+    };
+    // The form keeps what was asked, also when a newer hour is reported.
+    setLot(lotId);
+    setHour(hour);
     const typedBoard = device === "" ? { anchor: undefined } : boardIn(device);
-    if ("fault" in typedBoard) {
-      setFailure(typedBoard.fault === "digitsLost" ? words.digitsLost : words.deviceBad);
-      return;
-    }
+    if ("fault" in typedBoard) return fail(typedBoard.fault === "digitsLost" ? words.digitsLost : words.deviceBad);
+    const epoch = String(epochIn(hour));
+    if (!/^\d+$/.test(epoch)) return fail(words.noReport);
     setGetting(true);
     try {
-      const epoch = String(epochIn(hour));
       const example = isAsked && typed === undefined ? await exampleOf(epoch, names ?? []) : undefined;
-      if (example !== undefined) setTyped(example.name);
+      const askedName = example?.name ?? device;
+      if (request.isOpen()) setTyped(askedName);
       const anchor = typedBoard.anchor ?? (lot && (await lastReported(epoch, lot)));
-      if (anchor === undefined) {
-        setFailure(words.noneReported);
-        return;
-      }
+      if (anchor === undefined) return fail(words.noneReported);
       const proof = example?.proof ?? (await proofOf(epoch, anchor, lot?.lotId));
-      if (form.current === null) return; // The visitor has chosen another GPU meanwhile.
-      onProof(origin === undefined ? JSON.stringify(proof, null, 2) : proofFileText(origin, proof));
+      const text = origin === undefined ? JSON.stringify(proof, null, 2) : proofFileText(origin, proof);
+      request.take({ text, askedName });
     } catch (error) {
-      const isAbsent = error instanceof ApiProblem && error.status === 404;
-      setFailure(isAbsent ? words.absent : error instanceof Error ? error.message : String(error));
+      const isMissing = error instanceof ApiProblem && error.status === 404;
+      fail(isMissing ? ((await isUnreported(epoch)) ? words.noReport : words.absent) : problemOf(error as Error));
     } finally {
       setGetting(false);
     }
@@ -191,6 +226,7 @@ function PickHour({ onProof, onAwaited, origin }: PickHourProps) {
             allowDeselect={false}
           />
         )}
+        {lotProblem?.status === 404 && <Fault>{words.noLot(lotId)}</Fault>}
         <Autocomplete
           label={words.gpu}
           description={words.deviceHint}
@@ -198,7 +234,10 @@ function PickHour({ onProof, onAwaited, origin }: PickHourProps) {
           data={names ?? []}
           limit={SUGGESTED_COUNT}
           value={device}
-          onChange={setTyped}
+          onChange={(name) => {
+            restart();
+            setTyped(name);
+          }}
           classNames={{ input: "mono" }}
         />
         <TextInput
@@ -207,9 +246,12 @@ function PickHour({ onProof, onAwaited, origin }: PickHourProps) {
           label={words.hour}
           description={lastEpoch === null ? words.noHour : words.hourHint(epochText(lastEpoch, language))}
           value={hour}
-          onChange={(event) => setHour(event.currentTarget.value)}
+          onChange={(event) => {
+            restart();
+            setHour(event.currentTarget.value);
+          }}
         />
-        {failure !== "" && <Fault>{failure}</Fault>}
+        {typeof failure === "string" ? <Fault>{failure}</Fault> : failure && <Problem problem={failure} />}
         <Button
           type="submit"
           size="md"
@@ -220,6 +262,14 @@ function PickHour({ onProof, onAwaited, origin }: PickHourProps) {
         </Button>
       </Stack>
     </form>
+  );
+}
+
+/** Whether the server says that an hour has no report. */
+function isUnreported(epoch: string): Promise<boolean> {
+  return found(fetchAnswer("/v1/epochs/:epoch", { params: { epoch } })).then(
+    (detail) => !detail?.report,
+    () => false,
   );
 }
 
@@ -246,8 +296,12 @@ async function exampleOf(epoch: string, names: readonly string[]) {
 
 /** The proof of a board's hour. Reports name a board only as it is registered, so its other names are looked up. */
 async function proofOf(epoch: string, anchor: string, lotId: string | undefined): Promise<DeviceProof> {
-  const under = (deviceId: string) =>
-    fetchAnswer("/v1/epochs/:epoch/devices/:deviceId/proof", { params: { epoch, deviceId } });
+  const under = async (deviceId: string) => {
+    const proof = await fetchAnswer("/v1/epochs/:epoch/devices/:deviceId/proof", { params: { epoch, deviceId } });
+    // A true proof of another GPU or hour would pass every step.
+    if (proof.leaf.device.deviceId === deviceId && proof.leaf.epoch === epoch) return proof;
+    throw new ApiProblem(502, "Proof_OtherDevice", "the server answered with the proof of another GPU or hour");
+  };
   try {
     return await under(anchor);
   } catch (error) {
@@ -258,15 +312,19 @@ async function proofOf(epoch: string, anchor: string, lotId: string | undefined)
   }
 }
 
-function DropFile({ onText }: { onText: (text: string) => void }) {
+function DropFile({ begin }: Pick<PickHourProps, "begin">) {
   const words = useWords(proofWords);
   const [isOver, setOver] = useState(false);
   const [fault, setFault] = useState<string>();
   const take = (file: File | undefined) => {
     if (file === undefined) return;
+    const request = begin();
     setFault(file.size > MOST_FILE_BYTES ? words.tooLarge : undefined);
     if (file.size <= MOST_FILE_BYTES)
-      readChosenText(file).then(onText, (error: unknown) => setFault((error as Error).message));
+      readChosenText(file).then(
+        (text) => request.take({ text }),
+        (error: unknown) => request.isOpen() && setFault((error as Error).message),
+      );
   };
   const onDrop = (event: DragEvent) => {
     event.preventDefault();

@@ -1,6 +1,6 @@
 import { Button, Group, TextInput } from "@mantine/core";
-import { useState, type SyntheticEvent } from "react";
-import { useLocation } from "wouter";
+import { useRef, useState, type SyntheticEvent } from "react";
+import { useLocation, useSearchParams } from "wouter";
 import type { IdentitySearch } from "../../../server/schemas/registry.ts";
 import { hrefOf, sharedAnswer } from "../../api/api.tsx";
 import { useWords } from "../../language.tsx";
@@ -13,7 +13,9 @@ import { recordsWords } from "./auditRecordsWords.ts";
 export function SearchForm({ isCompact = false }: { isCompact?: boolean }) {
   const words = useWords(recordsWords);
   const proof = useWords(proofWords);
-  const [, navigate] = useLocation();
+  const [path, navigate] = useLocation();
+  const [link] = useSearchParams();
+  const field = useRef<HTMLInputElement>(null);
   const [text, setText] = useState("");
   const [fault, setFault] = useState<Extract<TypedBoard, { fault: string }>["fault"]>();
   const [isSearching, setSearching] = useState(false);
@@ -28,8 +30,13 @@ export function SearchForm({ isCompact = false }: { isCompact?: boolean }) {
     // If the search fails, the page of registrations asks again and says why.
     const place = await sharedAnswer<IdentitySearch>(href).then(findOnlyPlace, () => undefined);
     setSearching(false);
-    if (location.href !== from) return;
+    if (location.href !== from || field.current?.value !== text) return;
     navigate(place ? linkToRecord(place.lotId, place.anchor) : `/audit/search?anchor=${typed.anchor}`);
+  };
+  const edit = (next: string) => {
+    setText(next);
+    // The result below the form is about the name that was there before.
+    if (!isCompact && link.has("anchor")) navigate(path);
   };
   const named = isCompact
     ? { "aria-label": words.lotOrGpu, placeholder: words.lotOrGpuShort }
@@ -40,7 +47,8 @@ export function SearchForm({ isCompact = false }: { isCompact?: boolean }) {
         <TextInput
           {...named}
           value={text}
-          onChange={(event) => setText(event.currentTarget.value)}
+          ref={field}
+          onChange={(event) => edit(event.currentTarget.value)}
           error={fault && (fault === "digitsLost" ? proof.digitsLost : words.lotOrGpuBad)}
           w={{ base: "100%", sm: isCompact ? 290 : 560 }}
         />

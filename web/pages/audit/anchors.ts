@@ -21,6 +21,14 @@ export function boardIn(text: string): TypedBoard {
   }
 }
 
+/** The first of these texts that is the name behind an identity anchor. */
+export function findName(anchor: string, texts: readonly (string | undefined)[]): string | undefined {
+  return texts.find((text) => {
+    const typed = boardIn(text ?? "");
+    return "anchor" in typed && typed.anchor === anchor && text?.trim().toLowerCase() !== anchor;
+  });
+}
+
 /** The lot that was typed. A serial has at least six characters, so a longer number needs the word "lot" before it. */
 export function readLotId(text: string): string | undefined {
   const [, short, named] = /^(?:(\d{1,5})|(?:lot|ロット)\s*(\d{1,18}))$/i.exec(text.normalize("NFKC").trim()) ?? [];

@@ -1,6 +1,13 @@
 import type { BrowserProvider } from "ethers";
 import type { Epoch } from "../../../server/schemas/api.ts";
-import { chainEvidence, filedReport, registeredKeys, type SearchOrigin } from "../../../server/audit/chainEvidence.ts";
+import type { ReadAbsence } from "../../../server/audit/absence.ts";
+import {
+  absenceEvidence,
+  chainEvidence,
+  filedReport,
+  registeredKeys,
+  type SearchOrigin,
+} from "../../../server/audit/chainEvidence.ts";
 import type { DeviceProof } from "../../../server/protocol/telemetry/proof.ts";
 import type { ProofEvidence } from "../../../server/audit/proofSteps.ts";
 import { demand } from "../../../server/protocol/refusal.ts";
@@ -10,7 +17,7 @@ import { catchUp } from "../../wallet/catchUp.ts";
 import type { Eip1193Provider } from "../../wallet/eip1193.ts";
 import { PORTAL } from "../../wallet/portalChain.ts";
 import { openNode } from "../../wallet/walletNode.ts";
-import { identitiesUnder, type NamedReport } from "./evidence.ts";
+import { identitiesUnder } from "./evidence.ts";
 
 /** The wallet's node, once it has the page's block. Before that it would deny the newest report. */
 async function providerOf(wallet: Eip1193Provider, { startBlock = 0 }: SearchOrigin): Promise<BrowserProvider> {
@@ -30,13 +37,13 @@ export async function evidenceOfChain(
   return await chainEvidence(await providerOf(wallet, origin), origin, proof, identitiesUnder);
 }
 
-/** One report, through the node that the visitor's wallet uses. */
-export async function reportOfChain(
+/** The same about an absence. */
+export async function absenceOfChain(
   wallet: Eip1193Provider,
   origin: SearchOrigin,
-  named: NamedReport,
+  read: ReadAbsence,
 ): Promise<ProofEvidence> {
-  return await filedReport(await providerOf(wallet, origin), origin, named);
+  return await absenceEvidence(await providerOf(wallet, origin), origin, read);
 }
 
 /** The reports that the API names for an hour and the one before it, and all nodes' keys, as the chain has them. */

@@ -19,6 +19,9 @@ export function useSettled<T>(queryKey: readonly unknown[], compute: () => Promi
   return answerOf(useQuery({ queryKey, queryFn: compute, enabled: isEnabled, ...once }));
 }
 
+/** Options of queries that need no network, or only the wallet: they also run while the browser is offline. */
+export const LOCAL = { networkMode: "always", retry: false, gcTime: 0, structuralSharing: false } as const;
+
 function answerOf<T>(query: UseQueryResult<T>): Answer<T> {
   const { data, error } = query;
   const problem = problemOf(error);

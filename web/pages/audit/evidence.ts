@@ -36,15 +36,24 @@ export function domainIn(origin: ProofOrigin | undefined): Pick<ProofEvidence, "
 }
 
 /** A report as a proof names it. */
-export type NamedReport = Record<"epoch" | "reportHash" | "transactionHash", string>;
+type NamedReport = Record<"epoch" | "reportHash" | "transactionHash", string>;
 
 /** What the API says about a report; nothing if it lacks the hour. */
-export async function reportOfApi({ epoch, reportHash }: NamedReport): Promise<ProofEvidence> {
+export async function reportOfApi({ epoch, ...named }: NamedReport): Promise<ProofEvidence> {
   const detail = await found(fetchAnswer("/v1/epochs/:epoch", { params: { epoch } }));
   if (detail === undefined) return {};
   if (detail.report === null) return { standing: null };
   const state = detail.state === "Final" ? "Final" : "Submitted";
-  return { standing: detail.reportHash === reportHash ? state : null, report: factsIn({ ...detail.report, epoch }) };
+  const { reportHash, transactionHash } = detail;
+  const isNamed = reportHash === named.reportHash && transactionHash === named.transactionHash;
+  const report = factsIn({ ...detail.report, epoch });
+  return isNamed ? { standing: state, report, filing: { reportHash, transactionHash } } : { standing: null, report };
+}
+
+/** What the API says about the size of a lot. */
+export async function lotOfApi(lotId: string): Promise<ProofEvidence> {
+  const lot = await found(fetchAnswer("/v1/lots/:lotId", { params: { lotId } }));
+  return { gpuCount: lot?.gpuCount ?? 0 };
 }
 
 /**
@@ -73,6 +82,7 @@ export async function evidenceOfApi(
     // An API that lacks the hour may not have seen the registration of its node yet.
     ...(node !== undefined && (node !== null || hasHour) && { nodeKey: node }),
     ...(root !== undefined && devices !== undefined && { identity: { root, devices } }),
+    boardName: named?.[proof.leaf.device.deviceIndex]?.name,
   };
 }
 

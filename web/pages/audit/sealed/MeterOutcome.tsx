@@ -13,7 +13,7 @@ import type { MeterResult } from "./checkMeter.ts";
 import { meterWords } from "./meterWords.ts";
 
 /** The verdict on a lot's hour, and what the hour added to its meter. */
-export function MeterOutcome({ result, hasKeys }: { result: MeterResult; hasKeys: boolean }) {
+export function MeterOutcome({ result, about, hasKeys }: { result: MeterResult; about: string; hasKeys: boolean }) {
   const words = useWords(meterWords);
   const proof = useWords(proofWords);
   const { language } = useLanguage();
@@ -21,7 +21,7 @@ export function MeterOutcome({ result, hasKeys }: { result: MeterResult; hasKeys
   const count = (value: bigint | number) => countText(value, language);
   if (result.verdict === "broken" || growth === undefined) {
     return (
-      <Section title={proof.verdict}>
+      <Section title={proof.verdict} lead={about}>
         <Notice tone="bad" title={proof.broken}>
           {steps
             .filter(({ state }) => state === "failed")
@@ -44,7 +44,7 @@ export function MeterOutcome({ result, hasKeys }: { result: MeterResult; hasKeys
   ] as const;
   const cappedWh = ((totals?.cappedE4MJ ?? 0n) + E4 * MJ_PER_WH - 1n) / (E4 * MJ_PER_WH);
   return (
-    <Section title={proof.verdict}>
+    <Section title={proof.verdict} lead={about}>
       <Stack>
         <Notice tone="good" title={words.proven}>
           {words.hosts(count(hostCount), count(sealedCount))} {isFinal ? proof.stateFinal : proof.stateSubmitted}

@@ -120,7 +120,13 @@ function Check({ lots, lastEpoch }: { lots: LotDetail[]; lastEpoch: string }) {
           )}
           {error === null && data === undefined && <Loading lineCount={8} />}
           {data === null && <Empty title={words.absent}>{words.absentHint}</Empty>}
-          {data && <MeterOutcome result={data} hasKeys={keys !== undefined} />}
+          {data && (
+            <MeterOutcome
+              result={data}
+              about={words.about(lot.lotId, epochText(String(epoch), language))}
+              hasKeys={keys !== undefined}
+            />
+          )}
         </div>
       </SimpleGrid>
       {data && data.opened.length > 0 && <OpenedFigures result={data} />}

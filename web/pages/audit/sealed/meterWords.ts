@@ -7,6 +7,7 @@ export const meterWords = withLabels({
     title: "Verify a sealed lot",
     lead: "A sealed host signs a commitment instead of its figures. Your browser checks from public files that the commitments add up to the lot's meter. With a viewing key, it also opens and checks the hidden figures.",
     choice: "Lot and hour",
+    about: (lotId: string, hour: string) => `Lot ${lotId}, in the hour from ${hour}`,
     walletHint:
       "Your wallet reads the reports and the node keys. This server still names the lot's site and the report before.",
     keys: "Viewing key (optional)",
@@ -53,6 +54,7 @@ export const meterWords = withLabels({
     title: "非公開のロットを検証",
     lead: "非公開のホストは、数値の代わりにコミットメントに署名します。その合計がロットのメーターと一致することを、公開ファイルだけを使ってブラウザ内で検証します。閲覧鍵があれば、非公開の数値も開いて検証します。",
     choice: "ロットと時間",
+    about: (lotId, hour) => `ロット${lotId}、${hour}からの1時間`,
     walletHint:
       "ウォレットが報告とノード鍵を読み取ります。ロットの拠点と、どれが直前の報告かは、このサーバーによります。",
     keys: "閲覧鍵（任意）",

@@ -58,7 +58,8 @@ function CreditReport({ address }: { address: string }) {
   const applied = useApiQuery("/v1/applications/:applicationId", applicationId ? { params: { applicationId } } : null);
   const [loaded, setLoaded] = useState<string>();
   const { attempt, failure } = useAttempt();
-  if (applied.data !== undefined) return <SimulationPart text={applied.data.deal} rules={rulesOf(applied.data)} />;
+  if (applied.data !== undefined)
+    return <SimulationPart key={applicationId} text={applied.data.deal} rules={rulesOf(applied.data)} />;
 
   const load = (chosen: File) =>
     attempt("load", async () => {
