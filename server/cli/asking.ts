@@ -1,5 +1,6 @@
 import { createInterface } from "node:readline/promises";
 
+import { askAbout, type Asked, type Sender } from "../actions/changes.ts";
 import { Failure } from "../base/failure.ts";
 
 // For the verbs that ask before they send.
@@ -24,15 +25,20 @@ export function demandTerminal({
 /** A script is not asked for consent, so that a new question does not stop it. */
 export const isAtTerminal = () => process.stdin.isTTY && process.stderr.isTTY;
 
-export async function demandConsent(): Promise<void> {
-  if (!(await agrees()))
+export async function demandConsent(sender: Sender, asked?: Asked): Promise<void> {
+  if (!(await agrees(sender, asked)))
     throw new Failure(
       "Send_Declined",
       "you did not agree, so nothing was sent; run the command again to be asked again",
     );
 }
 
-export async function agrees(): Promise<boolean> {
+/** Asks whether to send. A yes counts only for what was shown. */
+export function agrees(sender: Sender, asked?: Asked): Promise<boolean> {
+  return askAbout(sender, asked, readAnswer);
+}
+
+async function readAnswer(): Promise<boolean> {
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   try {
     return /^y(?:es)?$/i.test((await terminal.question("  Send it? [y/N] ")).trim());

@@ -15,7 +15,7 @@ export async function claim(exit: Exit, choice: Choice): Promise<void> {
     for (const [classIndex, token] of classTokens.entries()) {
       const assets = await contracts.classToken(token).claimableAssets(account);
       if (assets === 0n) continue;
-      const plan = classClaim.plan(exit, { class: { facility: address, classIndex: BigInt(classIndex), token } });
+      const plan = () => classClaim.plan(exit, { class: { facility: address, classIndex: BigInt(classIndex), token } });
       await attemptPlan(exit, `claim ${amount(assets, address)} from tranche ${classIndex} of ${address}`, plan);
     }
     const facility = contracts.facility(address);
@@ -39,9 +39,7 @@ export async function refund(exit: Exit, choice: Choice): Promise<void> {
     if (shares === 0n) continue;
     if (["Raising", "Funding"].includes(await stateOf(exit, address))) await catchUp(exit, address);
     if ((await stateOf(exit, address)) !== "Refunding") continue;
-    await attemptPlan(
-      exit,
-      `return your shares of ${address} for ${exit.amount(shares, address)}`,
+    await attemptPlan(exit, `return your shares of ${address} for ${exit.amount(shares, address)}`, () =>
       refundPlan(exit, address),
     );
   }

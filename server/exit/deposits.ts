@@ -51,6 +51,6 @@ async function takeCash(exit: Exit, place: MarketPlace): Promise<boolean> {
   if (cashAssets === 0n) return isAll;
   const money = exit.amount(cashAssets, place.params.loanToken);
   const text = `${isWindingUp ? "collect" : "withdraw"} ${money} that you lent in ${nameMarket(place)}`;
-  await attemptPlan(exit, text, planWithdrawal(exit, place, isAll || isWindingUp ? "all" : cashAssets));
+  await attemptPlan(exit, text, () => planWithdrawal(exit, place, isAll || isWindingUp ? "all" : cashAssets));
   return isAll;
 }

@@ -1,9 +1,11 @@
+import { stepOf, type Plan } from "../actions/action.ts";
 import { unpaidOf } from "../actions/due/arrears.ts";
 import { keepLease } from "../actions/due/duties.ts";
 import { duePeriods } from "../actions/due/periods.ts";
+import { approvalSteps } from "../actions/stablecoin/wallet.ts";
 import { recordMeter } from "./meters.ts";
 import { leasesOf, type Choice } from "./places.ts";
-import { attempt, attemptPaying, callerOf, timeOf, type Exit } from "./steps.ts";
+import { attempt, attemptPlan, callerOf, timeOf, type Exit } from "./steps.ts";
 import { signingMarginAssets } from "../actions/signingDelay.ts";
 
 /** Invoices the account's leases, pays what it owes as a lessee, and collects rent and returned deposits. */
@@ -51,6 +53,27 @@ export async function collect(exit: Exit, token: string): Promise<void> {
     );
 }
 
+/** Its effect is what the invoice lacks now, so that a payment by somebody else shows. */
+async function planPayment(
+  exit: Exit,
+  { leaseId, period, token, units }: { leaseId: bigint; period: bigint; token: string; units: bigint },
+  text: string,
+): Promise<Plan> {
+  const { leases } = exit.contracts;
+  const payment = await stepOf({ en: text, ja: text }, leases.pay.populateTransaction(leaseId, period, units));
+  const { to } = payment;
+  const [leftAssets] = await leases.receivable(leaseId, period);
+  return {
+    steps: [...(await approvalSteps(exit, { token, symbol: "money" }, units, to, { en: to, ja: to })), payment],
+    effects: [
+      {
+        label: { en: "Unpaid, without late fees", ja: "遅延損害金を除く未払額" },
+        after: exit.amount(leftAssets, token, "up"),
+      },
+    ],
+  };
+}
+
 async function payInvoices(exit: Exit, leaseId: bigint, token: string): Promise<void> {
   const { leases, classToken } = exit.contracts;
   for (const { period, dueAt, assets } of await unpaidOf(exit.contracts, leaseId)) {
@@ -60,6 +83,6 @@ async function payInvoices(exit: Exit, leaseId: bigint, token: string): Promise<
     const text = `pay ${exit.amount(units, token, "up")} for period ${period} of lease ${leaseId}`;
     const heldUnits = await classToken(token).balanceOf(exit.account);
     if (heldUnits < units) exit.note(`Cannot ${text}: the account has only ${exit.amount(heldUnits, token)}`);
-    else await attemptPaying(exit, text, leases.pay.populateTransaction(leaseId, period, units), { token, units });
+    else await attemptPlan(exit, text, () => planPayment(exit, { leaseId, period, token, units }, text));
   }
 }

@@ -24,9 +24,7 @@ export async function close(exit: Exit, choice: Choice): Promise<void> {
     await repayIn(exit, place);
     const { borrowShares, collateralShares } = await contracts.markets.position(place.id, account);
     if (borrowShares === 0n && collateralShares > 0n)
-      await attemptPlan(
-        exit,
-        `take all your collateral out of ${nameMarket(place)}`,
+      await attemptPlan(exit, `take all your collateral out of ${nameMarket(place)}`, () =>
         planMove(exit, place, "withdrawCollateral", "all"),
       );
     await claimIncome(exit, place);
@@ -48,7 +46,7 @@ async function claimIncome(exit: Exit, place: MarketPlace): Promise<void> {
   const assets = await incomeOf(exit, place);
   if (assets === 0n) return;
   const text = `claim ${exit.amount(assets, place.params.loanToken)} that your collateral earned in ${nameMarket(place)}`;
-  await attemptPlan(exit, text, incomeClaim.plan(exit, { market: place }));
+  await attemptPlan(exit, text, () => incomeClaim.plan(exit, { market: place }));
 }
 
 /** The unclaimed income of the account's collateral; 0 in a market whose collateral has none. */
@@ -60,7 +58,7 @@ export async function incomeOf({ contracts, account }: Holder, { params }: Marke
 async function sweepOwnLoan(exit: Exit, place: MarketPlace): Promise<void> {
   if (!(await hasDebt(exit, place)) || (await incomeOf(exit, place)) === 0n) return;
   const text = `repay your loan in ${nameMarket(place)} from the income of its collateral`;
-  await attemptPlan(exit, text, repayFromIncome.plan(exit, { market: place }));
+  await attemptPlan(exit, text, () => repayFromIncome.plan(exit, { market: place }));
 }
 
 async function hasDebt({ contracts, account }: Holder, { id }: MarketPlace): Promise<boolean> {
@@ -98,7 +96,7 @@ async function repayIn(exit: Exit, place: MarketPlace): Promise<void> {
   const token = place.params.loanToken;
   if (walletAssets > debtAssets) {
     const text = `repay your whole loan of ${amount(debtAssets, token, "up")} in ${nameMarket(place)}`;
-    await attemptPlan(exit, text, planMove(exit, place, "repay", "all"));
+    await attemptPlan(exit, text, () => planMove(exit, place, "repay", "all"));
     return;
   }
   const orPart = now.state.isOlder
@@ -109,9 +107,7 @@ async function repayIn(exit: Exit, place: MarketPlace): Promise<void> {
   );
   // A part frees no share. It helps only where a loan can be liquidated.
   if (walletAssets === 0n || !now.state.isOlder) return;
-  await attemptPlan(
-    exit,
-    `repay ${amount(walletAssets, token)} in ${nameMarket(place)}`,
+  await attemptPlan(exit, `repay ${amount(walletAssets, token)} in ${nameMarket(place)}`, () =>
     planMove(exit, place, "repay", walletAssets),
   );
 }

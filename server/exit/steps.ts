@@ -1,12 +1,13 @@
 import { formatUnits, isError, type Provider } from "ethers";
 
 import { callsOf, type ActionContext, type Call, type Plan } from "../actions/action.ts";
+import type { Asked } from "../actions/changes.ts";
 import type { Caller } from "../actions/due/call.ts";
 import { effectText } from "../actions/figures.ts";
 import { verdictOf } from "../actions/risks.ts";
 import { checkTokens, withTokenCause } from "../actions/stablecoin/tokenRefusals.ts";
 import { tryPlan } from "../actions/trial.ts";
-import { approvalSteps, isApproval, unitOf } from "../actions/stablecoin/wallet.ts";
+import { isApproval, unitOf } from "../actions/stablecoin/wallet.ts";
 import { readBlock } from "../protocol/blocks.ts";
 import { answerOrRefusal, contractsAt, explainRevert } from "../protocol/contracts.ts";
 import { vaultsOf } from "../protocol/currencies.ts";
@@ -31,8 +32,8 @@ export interface Step {
 
 /** The command line or the page. */
 export interface Front {
-  /** Shows a step with its effects, and sends it if the person agrees. Returns whether it is in a block. */
-  readonly offer: (step: Step, effects?: readonly string[]) => Promise<boolean>;
+  /** Shows a step with its effects, and sends it if the person agrees (`askAbout`). Returns whether it is in a block. */
+  readonly offer: (step: Step, effects?: readonly string[], asked?: Asked) => Promise<boolean>;
   /** Only for an account without a key: takes a plan whole, because its call cannot wait for its approvals. */
   readonly offerPlan?: (plan: Plan) => void;
   /** The losses that the person accepts. */
@@ -109,13 +110,14 @@ export async function attempt(
   text: string,
   call: Call | Promise<Call>,
   effects: readonly string[] = [],
+  asked?: Asked,
 ): Promise<boolean> {
   const { to, data } = await call;
   const step = { text, to, data };
   const checked =
     (await refusalOf(exit, step)) ??
     (await answerOrRefusal(checkTokens(exit, exit.account, isApproval(step) ? [] : [step], [step])));
-  if (!(checked instanceof Refusal)) return await exit.offer(step, [...effects, ...checked.map(({ en }) => en)]);
+  if (!(checked instanceof Refusal)) return await exit.offer(step, [...effects, ...checked.map(({ en }) => en)], asked);
   exit.note(`Cannot ${text}: ${reasonOf(checked)}`);
   return false;
 }
@@ -148,21 +150,16 @@ export async function callerOf(exit: Exit): Promise<Caller> {
   return { contracts, amount, alert, nowAt: await timeOf(exit), dustAssets: () => Promise.resolve(1n), attempt: offer };
 }
 
-/** Like `attempt`, for a step that takes up to `units` of the account's money. It is allowed that much first. */
-export async function attemptPaying(
+/**
+ * Like `attempt`, for the plan of an action: offers its approvals, and then its call with its effects. `made` is
+ * the first plan, if the verb has it already.
+ */
+export async function attemptPlan(
   exit: Exit,
   text: string,
-  call: Promise<Call>,
-  { token, units }: { readonly token: string; readonly units: bigint },
+  makePlan: () => Promise<Plan>,
+  made?: Plan,
 ): Promise<boolean> {
-  const { to, data } = await call;
-  const label = { en: text, ja: text };
-  const approvals = await approvalSteps(exit, { token, symbol: "money" }, units, to, { en: to, ja: to });
-  return await attemptPlan(exit, text, { steps: [...approvals, { label, to, data }], effects: [] });
-}
-
-/** Like `attempt`, for the plan of an action: offers its approvals, and then its call with its effects. */
-export async function attemptPlan(exit: Exit, text: string, planned: Plan | Promise<Plan>): Promise<boolean> {
   const tried = async (given: Plan) => {
     if (exit.offerPlan !== undefined) return await tryPlan(exit, given);
     // Each call is tried before it is offered, but by then its approval has been sent.
@@ -172,7 +169,7 @@ export async function attemptPlan(exit: Exit, text: string, planned: Plan | Prom
   const explained = async (error: unknown) => {
     throw await withTokenCause(exit, error);
   };
-  const plan = await answerOrRefusal(Promise.resolve(planned).then(tried, explained));
+  const plan = await answerOrRefusal(Promise.resolve(made ?? makePlan()).then(tried, explained));
   if (plan instanceof Refusal) {
     exit.note(`Cannot ${text}: ${reasonOf(plan)}`);
     return false;
@@ -191,9 +188,10 @@ export async function attemptPlan(exit: Exit, text: string, planned: Plan | Prom
   for (const call of calls) {
     const allowed = () => exit.amount(BigInt(`0x${call.data.slice(-64)}`), call.to, "up");
     const shown = call === mains[0] ? [...effects, ...(plan.warnings ?? []).map(({ en }) => en)] : [];
+    const asked = call === mains[0] ? { plan, planAgain: makePlan } : undefined;
     const isSent = isApproval(call)
       ? await attempt(exit, `let ${calls.at(-1)!.to} take ${allowed()}, in order to ${text}`, call)
-      : await attempt(exit, mains.length === 1 ? text : `${text} (${call.label.en})`, call, shown);
+      : await attempt(exit, mains.length === 1 ? text : `${text} (${call.label.en})`, call, shown, asked);
     if (!isSent) return false;
   }
   return true;

@@ -36,7 +36,8 @@ const NOT_FOR_SALE = ["Registry_UnknownLot", "Operator_NotForSale", "Facility_No
 /** Buys a lot in its auction, for at most its present price. */
 export async function buyLot(exit: Exit, lotId: bigint, keepLease = false): Promise<void> {
   // A short balance is left to the step's trial, which notes it as something that has to wait.
-  const bid = await answerOrRefusal(planBid({ ...exit, onShortfall: () => undefined }, { lot: lotId, keepLease }));
+  const makeBid = () => planBid({ ...exit, onShortfall: () => undefined }, { lot: lotId, keepLease });
+  const bid = await answerOrRefusal(makeBid());
   if (bid instanceof Refusal && NOT_FOR_SALE.includes(bid.code))
     throw new Failure(
       "Exit_NoAuction",
@@ -45,7 +46,12 @@ export async function buyLot(exit: Exit, lotId: bigint, keepLease = false): Prom
   if (bid instanceof Refusal) throw new Failure(bid.code, String(bid.facts["en"] ?? bid.message));
   const { plan, token, maxAssets, fate } = bid;
   const lease = fate === "None" ? "" : `; its lease ${LEASE_FATES[fate].en}`;
-  await attemptPlan(exit, `buy lot ${lotId} for at most ${exit.amount(maxAssets, token, "up")}${lease}`, plan);
+  await attemptPlan(
+    exit,
+    `buy lot ${lotId} for at most ${exit.amount(maxAssets, token, "up")}${lease}`,
+    async () => (await makeBid()).plan,
+    plan,
+  );
 }
 
 async function windUpFacility(exit: Exit, address: string): Promise<void> {

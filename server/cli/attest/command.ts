@@ -136,8 +136,11 @@ async function attest(command: Command, chain: LotChain | undefined, rootFingerp
 
   const notes = passed === undefined ? [] : planLines({ ...passed, steps: [] });
   process.stderr.write(plainLines(notes));
-  const isSendingOnce = chain?.hasKey === true && !options.dryRun && options.every === undefined;
-  if (isSendingOnce && asks && isAtTerminal()) await demandConsent();
+  if (chain?.account !== undefined && !options.dryRun && options.every === undefined && asks && isAtTerminal()) {
+    const planAgain = async () => ({ ...(await requireRegistered(options, chain, devices, attested)), steps: [] });
+    const asked = { plan: { ...passed!, steps: [] }, planAgain };
+    await demandConsent({ provider: chain.provider, account: chain.account }, asked).catch(throwInWords);
+  }
 
   const text = evidenceText(gathered, {
     version: "1",
@@ -154,8 +157,8 @@ async function attest(command: Command, chain: LotChain | undefined, rootFingerp
   const seen = passed?.seen;
   const { verb, data } = callOf(withInventory, attestation, seen);
   let txHash: string | null = null;
-  if (chain?.hasKey === true && options.dryRun) await tryAttestation(chain, data);
-  else if (chain?.hasKey === true) txHash = await sendAttestation(chain, withInventory, attestation, seen);
+  if (chain?.account !== undefined && options.dryRun) await tryAttestation(chain, data);
+  else if (chain?.account !== undefined) txHash = await sendAttestation(chain, withInventory, attestation, seen);
   const result = {
     lotId: String(lotId),
     deviceCount: devices.length,

@@ -27,8 +27,8 @@ const DEPLOYMENT_LIMIT_BYTES = 8 << 20;
 
 /** The chain with the lot that is attested. */
 export interface LotChain extends RegistryChain {
-  /** Whether there is a key that can send the attestation. */
-  readonly hasKey: boolean;
+  /** The account that sends the attestation; undefined without a key. */
+  readonly account: string | undefined;
   /** How often the lot has changed; undefined if the registry does not count it. */
   readonly changeCount: bigint | undefined;
   /** The domain that nodes sign in. */
@@ -83,7 +83,7 @@ export async function openLotChain(options: AttestOptions): Promise<LotChain | u
     const newest = await readBlock(provider);
     return {
       ...chain,
-      hasKey: signer !== undefined,
+      account: signer?.address,
       changeCount,
       domain: readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry),
       nowAt: BigInt(newest.timestamp),

@@ -87,12 +87,14 @@ export async function attestInventory(context: VerbContext, options: InventoryOp
     return { json: { ...result, txHash: null }, lines: [...lines, ...ending], isAmiss: true };
   }
 
-  const plan = await planInventory(context, { lotId, listed, boards, identityRoot, dayCount: validDays, invoiceFiles });
+  const makePlan = () =>
+    planInventory(context, { lotId, listed, boards, identityRoot, dayCount: validDays, invoiceFiles });
+  const plan = await makePlan();
   demandAccepted(options, verdictOf(plan).stops); // before the evidence says so
   const file = await keepEvidence(options.out, plan.evidenceHash, plan.evidence);
   const sum = sumOf(plan.registration.differing.length);
   if (!context.isJson) process.stdout.write(plainLines([...lines, sum, `the evidence is in ${file}`]));
-  return await context.carryOut({ ...plan, preview: { ...result, ...plan.preview, file } });
+  return await context.carryOut(makePlan, { ...plan, preview: { ...result, ...plan.preview, file } });
 }
 
 function inventoryIn(file: string): SeenBoard[] {

@@ -44,15 +44,16 @@ export async function recordStatement(context: VerbContext, options: StatementOp
   const toEpoch = options.to ?? pinned(context, "toEpoch", await contracts.telemetry.lastEpoch());
   const fromEpoch = options.from ?? toEpoch - DAY_HOURS + 1n;
   const stating = { subject, subjectName: subject, fromEpoch, toEpoch, opinion, findings: written };
-  if (invoiceFiles === undefined) return await context.carryOut(await planStatement(context, stating));
+  if (invoiceFiles === undefined) return await context.carryOut(() => planStatement(context, stating));
 
   const findings = await findingsWithCosts(context, stating, invoiceFiles);
-  const plan = await planStatement(context, { ...stating, findings });
+  const makePlan = () => planStatement(context, { ...stating, findings });
+  const plan = await makePlan();
   // The signed text differs from the auditor's file, and `auditor publish` needs it to the byte.
   const file = await keepEvidence(options.out, keccakText(findings), findings, "txt");
   const added = findings.slice(written.trimEnd().length).trim().split("\n");
   if (!context.isJson) process.stdout.write(plainLines([...added, `the whole text is in ${file}`]));
-  return await context.carryOut({ ...plan, preview: { ...plan.preview, file } });
+  return await context.carryOut(makePlan, { ...plan, preview: { ...plan.preview, file } });
 }
 
 /** The portal finds a facility by its name, and the chain must agree. */

@@ -68,16 +68,15 @@ export async function rent(context: VerbContext, request: Request, options: KeyO
       if (isSimulated(context.deployment, series)) note(SIMULATED);
       else await checkSeller(scratch, series);
     }
-    const plan = withMachines(
-      await rentPlan(context, purchases, identity.accessKey, { hasAskedSellers: true }),
-      offers,
-    );
-    if (context.isDryRun) return await context.carryOut(plan);
+    const makePlan = async () =>
+      withMachines(await rentPlan(context, purchases, identity.accessKey, { hasAskedSellers: true }), offers);
+    const plan = await makePlan();
+    if (context.isDryRun) return await context.carryOut(makePlan, plan);
     await tryPlan(context, plan);
     if (options.identity === undefined) identity = kept(options, identity);
     // An interrupted rent leaves a right, which `compute use` allocates to this key.
     process.stderr.write(plainLines([`Your SSH key is ${identity.file}`]));
-    paid = await context.carryOut(plan);
+    paid = await context.carryOut(makePlan, plan);
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
@@ -170,7 +169,7 @@ async function awaited(
     if (found.has(allocationId) || allocation?.isWaived !== true) return;
     // Failed logins and the stops of other hosts can have taken minutes since the book was read.
     if ((await chainTimeAt(context)) + STOP_SEC >= allocation.fromAt) return;
-    await context.carryOut(await STOP.plan(context, { allocation: allocationId, complain: true }));
+    await context.carryOut(() => STOP.plan(context, { allocation: allocationId, complain: true }));
     found.set(allocationId, { allocationId, ssh: null, waits: "its host did not open", isRefunded: true });
   };
   for (;;) {

@@ -211,7 +211,7 @@ export async function watch(
       hours.filter((hour) => provableGpuSec(hour) >= LEAST_GPU_SEC),
     );
     if (plan.steps.length > 0 && !isDryRun) {
-      const proven = ((await context.carryOut(plan)).json as { provenGpuSec: bigint }).provenGpuSec;
+      const proven = ((await context.carryOut(() => plan)).json as { provenGpuSec: bigint }).provenGpuSec;
       provenGpuSec += proven;
       process.stderr.write(`allocation ${allocationId}: proved ${proven} missing GPU-seconds\n`);
       return;
@@ -234,7 +234,7 @@ export async function watch(
       say("complaint", allocationId, isAuctioned(placed) ? alert : `would stop and complain: ${why}`);
       return;
     }
-    await context.carryOut(await STOP.plan(context, { allocation: allocationId, complain: true }));
+    await context.carryOut(() => STOP.plan(context, { allocation: allocationId, complain: true }));
     complaints.push(allocationId);
     say("complaint", allocationId, `ALERT: stopped with a complaint: ${why}`);
   };
@@ -249,7 +249,7 @@ export async function watch(
     // More hours are not bought for a host that may never open.
     const { fromAt } = market.origins.get(last.allocation.allocationId) ?? last.allocation;
     if (plan === undefined || market.nowAt < fromAt || logins.get(rentalId)?.isUnopened === true) return false;
-    if (!isDryRun) await context.carryOut(plan);
+    if (!isDryRun) await context.carryOut(() => plan);
     const untilText = utcText(last.allocation.untilAt + HOUR_SEC);
     say("extension", rentalId, `${isDryRun ? "would extend" : "extended"} until ${untilText}`);
     return !isDryRun;

@@ -185,7 +185,7 @@ async function fundNewKeys(
   const transfers = payees.map(({ account: to }) => ({ name: fundingStep(to), to, data: "0x", valueWei }));
   await demandPayable(provider, payer, ...transfers.map((one) => ({ ...one, gasUnits: TRANSFER_GAS })));
   if (sender !== undefined) {
-    if (flags.yes !== true) await demandConsent();
+    if (flags.yes !== true) await demandConsent({ provider, account: payer });
     for (const transfer of transfers) await sender.send(transfer);
   }
   return transfers.map(({ to }) => to);

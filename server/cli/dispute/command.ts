@@ -83,7 +83,7 @@ function send(
   plan: (context: ActionContext) => Promise<Plan>,
   style: Partial<VerbStyle> = {},
 ): Promise<void> {
-  return runSending(options, command, { ...STYLE, ...style }, async (context) => context.carryOut(await plan(context)));
+  return runSending(options, command, { ...STYLE, ...style }, async (context) => context.carryOut(() => plan(context)));
 }
 
 function list(given: PlaceOptions & { readonly lot?: bigint }): Promise<void> {

@@ -24,7 +24,7 @@ export function profileCommand(): Command {
       const { name = "", website } = options;
       if (name.trim() === "" && options.remove !== true) throw new Failure("Config_NoName", "give --name or --remove");
       await runSending(options, own, INVEST, async (context) =>
-        context.carryOut(await profilePlan(context, { name, website })),
+        context.carryOut(() => profilePlan(context, { name, website })),
       );
     });
 }

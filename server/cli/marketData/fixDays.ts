@@ -42,7 +42,7 @@ export async function fixDays(context: VerbContext, flags: FixingFlags): Promise
     ...(valid.length === 0 ? [`${flags.quotes} has nothing to fix now`] : []),
   ];
   if (notes.length > 0) process.stderr.write(plainLines(notes));
-  const result = await context.carryOut({
+  const result = await context.carryOut(async () => ({
     steps: await Promise.all(
       fixings.map((day) =>
         stepOf(
@@ -62,7 +62,7 @@ export async function fixDays(context: VerbContext, flags: FixingFlags): Promise
       unfixed: unfixed.map(({ modelId, dayAt, reason }) => ({ model: models.get(modelId), dayAt, reason })),
       refused,
     },
-  });
+  }));
   return refused.length > 0 || unfixed.some(({ isBehind }) => isBehind) ? { ...result, isAmiss: true } : result;
 }
 

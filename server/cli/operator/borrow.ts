@@ -71,9 +71,8 @@ async function apply(options: BorrowOptions, command: Command): Promise<void> {
   };
   await runSending(options, command, style, async (context) => {
     await signedIn(context);
-    const { json, lines = [] } = await context.carryOut(
-      await planLoanApplication(context, await proposed(context, options)),
-    );
+    const proposal = await proposed(context, options);
+    const { json, lines = [] } = await context.carryOut(() => planLoanApplication(context, proposal));
     if (!("applicationHash" in json)) return { json, lines };
     const next = `Follow it with: rackbond sponsor show --application ${String(json.applicationHash)} --api ${api}`;
     return { json, lines: [...lines, next] };

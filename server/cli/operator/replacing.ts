@@ -60,11 +60,11 @@ export async function replace(context: VerbContext, options: Replacing, handing:
       return undefined;
     },
   };
-  const result = await context.carryOut({
+  const result = await context.carryOut(() => ({
     ...plan,
     steps: [keep, ...plan.steps, ...(oracles.length > 0 || context.saveBatch !== undefined ? [publish] : [])],
     outcome: () => ({ identityRoot, nodeId: board.nodeId, handedTo }),
-  });
+  }));
   if (oracles.length === 0 && !context.isDryRun)
     process.stderr.write(`no oracle has the new identities, and without them the lot reports nothing: ${command}\n`);
   return result;

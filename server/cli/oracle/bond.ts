@@ -54,10 +54,10 @@ export function addBond(command: Command): void {
       const own = flags.folder === undefined ? [] : [readCard(join(flags.folder, CARD_FILE), chainId)];
       const oracle = flags.oracle === undefined ? own[0]!.reportAddress : addressIn(flags.oracle);
       const assets = flags.amount === undefined ? undefined : typedAssets(flags.amount, context.asset);
-      if (flags.withdraw === true) return await context.carryOut(await withdrawal(context, oracle, assets));
+      if (flags.withdraw === true) return await context.carryOut(() => withdrawal(context, oracle, assets));
       const list = readCardList(cardListBeside(flags.deployment)) ?? { cards: [] };
       const cards = [...own, ...verifyCardList(list, chainId).cards];
-      return await context.carryOut(await posting(context, oracle, cards, assets));
+      return await context.carryOut(() => posting(context, oracle, cards, assets));
     });
   });
 }

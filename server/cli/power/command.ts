@@ -59,7 +59,7 @@ export function powerCommand(): Command {
     addAction(command, { whose }, action).action((options: Options, own: Command) =>
       // A server's events that are on the chain already are left out.
       runSending(options, own, { whose, isRepeatable: options.vtn !== undefined }, async (context) =>
-        context.carryOut(await plan(context, options)),
+        context.carryOut(() => plan(context, options)),
       ),
     );
   type View = (book: Programmes, options: Options, chain: ChainContext) => object | Promise<object>;

@@ -138,7 +138,7 @@ function sending(planOf: (context: KeyContext, flags: Flags) => Promise<Plan>) {
   return (flags: Flags, own: Command) =>
     runSending(flags, own, SPONSOR, async (context) => {
       await signedIn(context);
-      return await context.carryOut(await planOf(context, flags));
+      return await context.carryOut(() => planOf(context, flags));
     });
 }
 
