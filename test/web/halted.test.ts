@@ -52,7 +52,15 @@ describe("portal: the dialog of an action that stopped at its second step", () =
     expect(draw("Wallet_Unconfirmed", { language: "ja" }).buttons).to.deep.equal(["閉じる"]);
   });
 
-  it("offers to look again for a transaction that it follows", () => {
-    expect(draw("Transaction_Pending", { isFollowed: true }).buttons).to.deep.equal(["Close", "Check again"]);
+  it("says that it looks for a transaction that it follows, and offers no repetition", () => {
+    const { text, buttons } = draw("Transaction_Pending", { isFollowed: true });
+    expect(buttons).to.deep.equal(["Close"]);
+    expect(text).to.match(/Step 2 may have happened \| This window keeps asking the chain/);
+  });
+
+  it("offers only the same request again if the server did not answer", () => {
+    const { text, buttons } = draw("Request_Unanswered");
+    expect(buttons).to.deep.equal(["Close", "Check again"]);
+    expect(text).not.to.match(/did not happen|Failed/);
   });
 });

@@ -122,6 +122,8 @@ describe("portal: sending the steps of an action", () => {
       if (asked.method === "wallet_sendCalls") throw new RpcError(-32_603, "Internal error");
       return answer;
     },
+    "reports it as never sent": (ask) => (asked) =>
+      asked.method === "wallet_getCallsStatus" ? Promise.resolve({ status: 400 }) : ask(asked),
     "reports it as reverted after speeding it up": (ask) => (asked) =>
       asked.method === "wallet_getCallsStatus" ? Promise.resolve({ status: 500 }) : ask(asked),
   };
@@ -191,13 +193,57 @@ describe("portal: sending the steps of an action", () => {
 
   it("says that a transaction may take effect if the wallet's node lost the sequencer's answer", async () => {
     let message = "failed to publish transaction to any of the forwarding targets";
-    const { outcome } = await paying([1], {}, (ask) => async (asked) => {
+    const { run, outcome } = await paying([1], {}, (ask) => async (asked) => {
       if (asked.method !== "eth_sendTransaction") return await ask(asked);
       throw new RpcError(-32_603, "Internal JSON-RPC error.", { code: -32_000, message });
     });
     expect(await outcome()).to.equal("Wallet_Unconfirmed");
-    message = "intrinsic gas too low";
+    [message, run.open] = ["intrinsic gas too low", undefined];
     expect(await outcome()).to.equal("Wallet_Failed");
+  });
+
+  it("finds a transaction whose answer was lost, once its node is back, and sends it only once", async () => {
+    let isOffline = false;
+    const { wallet, run, store, outcome, paid } = await paying([1, 2], { blockMs: 0 }, (ask) => async (asked) => {
+      const answer = isOffline ? undefined : await ask(asked);
+      isOffline ||= asked.method === "eth_sendTransaction" && wallet.requests.length === 1;
+      if (isOffline) throw new Error("Failed to fetch");
+      return answer;
+    });
+    for (let count = 0; count < 2; count++) expect(await outcome()).to.equal("Wallet_Unconfirmed");
+    expect([run.doneCount, store.all().length, await paid()]).to.deep.equal([0, 1, 1]);
+    isOffline = false;
+    expect([await outcome(), run.receipts.length, store.all(), await paid()]).to.deep.equal(["done", 2, [], 3]);
+  });
+
+  it("does not take an earlier payment for one that may never have been sent", async () => {
+    let isLost = false;
+    const { run, outcome, paid } = await paying([1], { blockMs: 0 }, (ask) => async (asked) => {
+      if (isLost && asked.method === "eth_sendTransaction") throw new Error("Failed to fetch");
+      return await ask(asked);
+    });
+    await outcome();
+    [isLost, run.doneCount] = [true, 0];
+    expect(await outcome()).to.equal("Wallet_Unconfirmed");
+    isLost = false;
+    expect([await outcome(), await paid()]).to.deep.equal(["Wallet_Unconfirmed", 1]);
+  });
+
+  it("lists nothing as open after a rejection", async () => {
+    const { wallet, store, outcome } = await paying([1]);
+    wallet.rejectNext();
+    expect([await outcome(), store.all()]).to.deep.equal(["Wallet_Declined", []]);
+  });
+
+  it("says that a server which gave no answer may have taken a request", async () => {
+    const { run, outcome } = await paying([]);
+    const outcomes = [];
+    for (const code of ["Api_Unreachable", "Order_Expired"]) {
+      const failing = () => Promise.reject(Object.assign(new Error(code), { code }));
+      Object.assign(run, { steps: [{ label: "Publish", asks: "nothing", run: failing }] });
+      outcomes.push(await outcome());
+    }
+    expect(outcomes).to.deep.equal(["Request_Unanswered", "Order_Expired"]);
   });
 
   it("never sends a batch again whose fate is unknown, not even as single steps", async () => {

@@ -5,7 +5,7 @@ import type { Call, PortalApi } from "../../server/actions/action.ts";
 import { typedAccountOn } from "../../server/wording/typedAddress.ts";
 import { openDeferral, type ActionStep, type DeferredSignature } from "../../web/saved/deferred.ts";
 import { checkExecution, sendRequests, takeSignature } from "../../web/saved/resuming.ts";
-import { isOpen, purposesOf, repeatedBy, savedActionsIn, savedUntil } from "../../web/saved/savedActions.ts";
+import { isOpen, purposesOf, repeatedBy, savedActionsIn } from "../../web/saved/savedActions.ts";
 import type { Eip1193Provider } from "../../web/wallet/eip1193.ts";
 import { untilMined } from "../../web/wallet/following.ts";
 import { WalletSigner } from "../../web/wallet/walletSigner.ts";
@@ -239,13 +239,9 @@ describe("portal: a Safe or a custody account", () => {
       return { seen, follow: () => untilMined(own, sent, { pollMs: 1, patienceMs: -1 }) };
     };
 
-    it("gets no gas limit, and is waited for and listed while its owners sign", async () => {
-      const { store } = browserOf(safe.address);
+    it("gets no gas limit, and is waited for while its owners sign", async () => {
       const { seen, follow } = await connected(safe.address, () => safe.execute([payment()[0]!]));
-      const saved = store.add({ title: "", summary: [], purposes: [], savedBlock: 0, steps: [] });
-      const waiting = savedUntil(follow(), store, saved);
-      expect(store.all()).to.have.length(1);
-      expect([(await waiting).status, seen.gas, store.all()]).to.deep.equal([1, undefined, []]);
+      expect([(await follow()).status, seen.gas]).to.deep.equal([1, undefined]);
     });
 
     it("is told of an inner failure", async () => {

@@ -1,6 +1,7 @@
 import { expect } from "chai";
 
 import { SIGNING_DELAY_SEC } from "../../server/actions/action.ts";
+import type { Change } from "../../server/actions/changes.ts";
 import { until } from "../../server/base/until.ts";
 import type { Run, Running } from "../../web/action/run.ts";
 import { FailedAction } from "../../web/wallet/chain.ts";
@@ -8,9 +9,15 @@ import { at } from "../worlds/scripted.ts";
 import { mounted, replaceModules } from "./hooks.ts";
 
 interface Dialog {
-  stage: { name: string; failure?: { code: string }; leftOver?: string; of: { batching?: string; run: Run } };
+  stage: {
+    name: string;
+    failure?: { code: string };
+    leftOver?: string;
+    changed?: { changes: Change[]; hasActed: boolean };
+    of: { batching?: string; run: Run };
+  };
   preview(): Promise<void>;
-  confirm(of: Dialog["stage"]["of"]): Promise<void>;
+  confirm(of: Dialog["stage"]["of"], acceptsFigures?: boolean): Promise<void>;
 }
 
 /** The wallet, the plan, and how the sending of its steps ends. `said` collects what the dialog has done. */
@@ -26,6 +33,9 @@ const usualScene = () => ({
   /** The number of steps that get into a block, and the failure after them. */
   minedCount: Infinity,
   code: undefined as string | undefined,
+  /** The step after these is sent, but its answer is lost. Searches then end with these failures, and then find it. */
+  searches: undefined as string[] | undefined,
+  nonce: 0,
   planning: {} as object,
   running: undefined as Running | undefined,
   said: [] as string[],
@@ -38,6 +48,7 @@ describe("portal: the stages of an action's dialog", () => {
   const session = new Map<string, string>();
   const GLOBALS = {
     sessionStorage: { getItem: (key: string) => session.get(key) ?? null, setItem: session.set.bind(session) },
+    localStorage: { getItem: (key: string) => session.get(key) ?? null, setItem: session.set.bind(session) },
     reportError: () => scene.said.push("reported"),
   };
   const earlier = Object.keys(GLOBALS).map(
@@ -71,7 +82,17 @@ describe("portal: the stages of an action's dialog", () => {
             run.hashes[run.doneCount] = "0x";
             scene.said.push(run.steps[run.doneCount]!.label as string);
           }
+          if (scene.searches !== undefined) run.open = { prompt: {} } as Run["open"];
           return scene.code === undefined ? Promise.resolve() : Promise.reject(new FailedAction(scene.code, {}));
+        },
+        settle(run: Run) {
+          const code = scene.searches!.shift();
+          if (code === "Transaction_Reverted" || code === undefined) run.open = undefined;
+          if (code !== undefined) return Promise.reject(new FailedAction(code, {}));
+          Object.assign(scene, { searches: undefined, code: undefined, minedCount: Infinity });
+          scene.said.push(`found ${run.steps[run.doneCount]!.label as string}`);
+          run.hashes[run.doneCount++] = "0x";
+          return Promise.resolve();
         },
       },
     });
@@ -96,7 +117,12 @@ describe("portal: the stages of an action's dialog", () => {
       account: scene.connected,
       chainId: 1,
       wallet: { request },
-      provider: { getNetwork: () => Promise.resolve(), getBlockNumber: () => Promise.resolve(9) },
+      provider: {
+        getNetwork: () => Promise.resolve(),
+        getBlockNumber: () => Promise.resolve(9),
+        getBlock: () => Promise.resolve({ number: 9, hash: "0x09", timestamp: 1_800_000_000 }),
+        getTransactionCount: () => Promise.resolve(scene.nonce),
+      },
       signer: { isContract: () => Promise.resolve(scene.isContract) },
       reading: (work: () => unknown) => work(),
     });
@@ -121,7 +147,7 @@ describe("portal: the stages of an action's dialog", () => {
     const { now, leave } = mounted(() => useAction({ current: action }, openChain));
     await until(() => now().stage.name !== "planning", "the preview", { everyMs: 1 });
     const shown = () => [now().stage.name, now().stage.failure?.code ?? []].flat().join(" ");
-    const confirmed = () => now().confirm(now().stage.of).then(shown);
+    const confirmed = (acceptsFigures = false) => now().confirm(now().stage.of, acceptsFigures).then(shown);
     return { now, leave, shown, confirmed, previewed: () => now().preview().then(shown) };
   }
 
@@ -137,12 +163,91 @@ describe("portal: the stages of an action's dialog", () => {
     expect(stages).to.deep.equal(["refused Not_Own", "refused Not_Own", "planned"]);
   });
 
-  it("sends nothing before the confirmation, is running at once, and ends once", async () => {
+  it("sends nothing before the confirmation, is busy at once, and ends once", async () => {
     const { shown, confirmed } = await opened();
     expect([shown(), scene.said]).to.deep.equal(["planned", []]);
     const ending = confirmed();
-    expect([shown(), await ending, scene.said]).to.deep.equal(["running", "done", ["Approve", "Pay", "done"]]);
+    expect([shown(), await ending, scene.said]).to.deep.equal(["checking", "done", ["Approve", "Pay", "done"]]);
   });
+
+  const owing = (text: string, more = {}) => ({ shown: [`Payment: ${text}`], ...more });
+  const changesIn = ({ changed }: Dialog["stage"]) => changed!.changes.map(({ was, is }) => `${was?.en} > ${is?.en}`);
+
+  it("sends nothing if the preview has changed, shows the change, and sends the new preview", async () => {
+    const { now, confirmed } = await opened({ plan: owing("9,100.55 tUSD") });
+    scene.plan = owing("9,099.55 tUSD");
+    expect([await confirmed(), scene.said]).to.deep.equal(["planned", []]);
+    expect(changesIn(now().stage)).to.deep.equal(["Payment: 9,100.55 tUSD > Payment: 9,099.55 tUSD"]);
+    expect(await confirmed()).to.equal("done");
+  });
+
+  it("sends nothing if the action has become impossible", async () => {
+    const { now, confirmed } = await opened();
+    scene.plan = { steps: [{ label: "Pay", to: at("stranger"), data: "0x00" }] };
+    expect([await confirmed(), scene.said, changesIn(now().stage)]).to.deep.equal(["refused Not_Own", [], []]);
+  });
+
+  it("sends nothing if the account has sent another transaction, although the preview reads the same", async () => {
+    const { now, confirmed } = await opened();
+    scene.nonce++;
+    expect([await confirmed(true), now().stage.changed?.hasActed, scene.said]).to.deep.equal(["planned", true, []]);
+  });
+
+  it("sends nothing if another tab has confirmed an action that uses no nonce", async () => {
+    const [first, second] = [await opened(), await opened()];
+    const both = await Promise.all([first.confirmed(), second.confirmed()]);
+    expect([both, scene.said]).to.deep.equal([
+      ["done", "planned"],
+      ["Approve", "Pay", "done"],
+    ]);
+  });
+
+  it("lets the visitor accept figures that move, but not other steps or a new loss", async () => {
+    const stages = [];
+    for (const more of [{}, { steps: [] }, { stops: ["The price is far from the value."] }]) {
+      const { confirmed } = await opened({ plan: owing("3.00 tUSD") });
+      scene.plan = owing("2.00 tUSD", more);
+      stages.push(await confirmed(true));
+    }
+    expect(stages).to.deep.equal(["done", "planned", "planned"]);
+  });
+
+  it("checks again before it goes on after a rejection", async () => {
+    const { confirmed } = await opened({ plan: owing("3.00 tUSD"), minedCount: 1, code: "Wallet_Declined" });
+    await confirmed();
+    Object.assign(scene, { plan: owing("nothing is owed"), minedCount: Infinity, code: undefined });
+    expect([await confirmed(), scene.said]).to.deep.equal(["planned", ["Approve"]]);
+  });
+
+  it("goes on with an action that is partly done, unless a new plan has other steps left", async () => {
+    const stages = [];
+    for (const labels of [["First", "Second"], ["Second"], []]) {
+      const { confirmed } = await opened({ labels: ["First", "Second"], minedCount: 1, code: "Wallet_Declined" });
+      await confirmed();
+      Object.assign(scene, { labels, minedCount: Infinity, code: undefined });
+      stages.push(await confirmed());
+    }
+    expect(stages).to.deep.equal(["done", "done", "planned"]);
+  });
+
+  it("sends nothing if it was closed during the check", async () => {
+    const { confirmed, leave } = await opened();
+    const ending = confirmed();
+    leave();
+    expect([await ending, scene.said]).to.deep.equal(["checking", []]);
+  });
+
+  for (const [minedCount, searches, ending, said] of [
+    [0, [], "done", ["found Approve", "Pay", "done"]],
+    [1, ["Wallet_Unconfirmed"], "done", ["Approve", "found Pay", "done"]],
+    [1, ["Transaction_Reverted"], "halted Transaction_Reverted", ["Approve"]],
+  ] as const)
+    it(`looks for step ${minedCount + 1} after a lost answer until it is ${ending}`, async () => {
+      const { shown, confirmed } = await opened({ minedCount, code: "Wallet_Unconfirmed", searches: [...searches] });
+      expect(await confirmed()).to.equal("halted Wallet_Unconfirmed");
+      await until(() => shown() === ending, ending, { everyMs: 20 });
+      expect(scene.said).to.deep.equal(said);
+    });
 
   it("plans nothing for another account than the one that opened it", async () => {
     const { shown } = await opened({ connected: at("other") });
@@ -198,9 +303,10 @@ describe("portal: the stages of an action's dialog", () => {
 
   it("names no allowance that was not given, or that an open transaction may still use", async () => {
     for (const minedCount of [0, 1]) {
-      const { now, confirmed } = await opened({ minedCount, code: "Transaction_Pending" });
+      const { now, confirmed, leave } = await opened({ minedCount, code: "Transaction_Pending" });
       if (minedCount > 0) now().stage.of.run.open = {} as Run["open"];
       expect([await confirmed(), now().stage.leftOver]).to.deep.equal(["halted Transaction_Pending", undefined]);
+      leave();
     }
   });
 

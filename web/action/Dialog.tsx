@@ -14,6 +14,7 @@ import { useLongSearches } from "../wallet/useLongSearches.ts";
 import { useWallet } from "../wallet/wallet.tsx";
 import { partsWords } from "../words/parts.ts";
 import type { Action } from "./plan.ts";
+import { Changes } from "./Changes.tsx";
 import { dialogWords } from "./dialogWords.ts";
 import { Effects } from "./Effects.tsx";
 import { Ending, Notice } from "./Ending.tsx";
@@ -48,13 +49,16 @@ export function Dialog({ action, opener }: DialogProps) {
   const { isOnChain } = useWallet();
   const openChain = useChain();
   const searches = useLongSearches();
-  const { stage, isPageRead, preview, confirm, sendSingly } = useAction(action, () => openChain!(searches.begin()));
+  const { stage, isPageRead, preview, confirm, send, sendSingly } = useAction(action, () =>
+    openChain!(searches.begin()),
+  );
   const [label] = useState(action.current.title);
   const title = say(label);
   const onClose = () => show(undefined);
 
   // An action that has begun stays in sight, wherever the page and the wallet go.
-  const hasBegun = stage.name === "running" || stage.name === "halted";
+  const hasBegun =
+    stage.name === "running" || stage.name === "halted" || (stage.name === "checking" && stage.of.run.doneCount > 0);
   const leave = useEffectEvent(() => {
     if (!hasBegun) show(stage.name === "done" && <Notice title={title} of={stage.of} />);
   });
@@ -88,18 +92,18 @@ export function Dialog({ action, opener }: DialogProps) {
           onUndo={onUndo}
           onClose={onClose}
           onContinue={() => void confirm(stage.of)}
+          onRepeat={() => void send(stage.of)}
         />
       );
     }
-    if (stage.name === "running" || (stage.name === "planned" && isOnChain !== false)) {
-      const [onConfirm, onSingly] = [() => void confirm(stage.of), () => sendSingly(stage.of)];
+    if (stage.name === "running" || stage.name === "checking" || (stage.name === "planned" && isOnChain !== false)) {
       return (
         <Preview
           title={heading}
           stage={stage}
           note={searchNote}
-          onConfirm={onConfirm}
-          onSingly={onSingly}
+          onConfirm={(acceptsFigures) => void confirm(stage.of, acceptsFigures)}
+          onSingly={() => sendSingly(stage.of)}
           onClose={onClose}
         />
       );
@@ -113,6 +117,7 @@ export function Dialog({ action, opener }: DialogProps) {
           {isPlanning && <p className="dim">{words.previewing}</p>}
         </div>
         {isPlanning && <Loading lineCount={3} />}
+        {isRefused && stage.changed !== undefined && <Changes changed={stage.changed} />}
         {isRefused && <Failure failure={stage.failure} />}
         {searchNote}
         <div className="dialog-buttons">

@@ -24,7 +24,7 @@ import { Moment } from "./Moment.tsx";
 import { movesOf } from "./moves.ts";
 import { Onward, OnwardPlace } from "./Onward.tsx";
 import { Steps } from "./Steps.tsx";
-import type { Prepared } from "./useAction.ts";
+import type { Prepared } from "./preparing.ts";
 
 interface Done {
   title: string;

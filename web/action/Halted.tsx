@@ -13,6 +13,8 @@ import type { Stage } from "./useAction.ts";
 interface HaltedProps {
   stage: Extract<Stage, { name: "halted" }>;
   onContinue: () => void;
+  /** Sends the same request to the server again. */
+  onRepeat: () => void;
   onPreview: () => void;
   /** Replaces this dialog by that of an action which reverses a step. */
   onUndo: (action: Action) => void;
@@ -23,7 +25,7 @@ interface HaltedProps {
 const PASSING = /^(Wallet_(?!Failed|Unconfirmed)|Account_Changed|Transaction_Cancelled|Batch_Refused)/;
 
 /** An action that stopped before its end: what was sent, what that leaves behind, and the ways on. */
-export function Halted({ stage, onContinue, onPreview, onUndo, onClose }: HaltedProps) {
+export function Halted({ stage, onContinue, onRepeat, onPreview, onUndo, onClose }: HaltedProps) {
   const words = useWords(dialogWords);
   const { close } = useWords(partsWords);
   const say = useLabels();
@@ -33,12 +35,14 @@ export function Halted({ stage, onContinue, onPreview, onUndo, onClose }: Halted
   const place = doneCount + 1;
   const isRejected = failure.code === "Wallet_Declined";
   const isUnknown = open !== undefined || isUnsettled(failure);
-  // Without a transaction to look for, every way on would send the call again.
-  const canOnlyClose = isUnknown && open === undefined;
+  const isUnanswered = failure.code === "Request_Unanswered";
+  // The dialog looks for a transaction by itself. Any other way on would send the call again.
+  const canOnlyClose = isUnknown && !isUnanswered;
   const canContinue = of.deferral === undefined && (PASSING.test(failure.code) || prompt?.asks === "nothing");
   const { leaves, undo } = steps[doneCount - 1] ?? {};
   const isOnlyAllowed = doneCount > 0 && steps.slice(0, doneCount).every((_, at) => of.grants[at] !== undefined);
   const standing = [
+    open !== undefined && words.keepsLooking,
     isRejected && doneCount === 0 && words.nothingSent,
     doneCount > 0 && (isOnlyAllowed && isRejected ? words.onlyPermission : words.doneSoFar(doneCount)),
     !isUnknown && (leaves === undefined ? isOnlyAllowed && words.nothingMoved : say(leaves)),
@@ -46,7 +50,7 @@ export function Halted({ stage, onContinue, onPreview, onUndo, onClose }: Halted
   return (
     <>
       <div role="status">
-        <h2>{(isRejected ? words.youStopped : words.stopped)(place)}</h2>
+        <h2>{(isUnknown ? words.searching : isRejected ? words.youStopped : words.stopped)(place)}</h2>
         {standing.length > 0 && <p className="dim">{standing.join(gap)}</p>}
       </div>
       <Steps stage={stage} />
@@ -79,8 +83,8 @@ export function Halted({ stage, onContinue, onPreview, onUndo, onClose }: Halted
           {isUnknown ? close : words.stopHere}
         </Button>
         {!canOnlyClose && (
-          <Button size="md" onClick={open !== undefined || canContinue ? onContinue : onPreview}>
-            {open !== undefined ? words.checkAgain : canContinue ? words.continueWith(place) : words.again}
+          <Button size="md" onClick={isUnanswered ? onRepeat : canContinue ? onContinue : onPreview}>
+            {isUnanswered ? words.checkAgain : canContinue ? words.continueWith(place) : words.again}
           </Button>
         )}
       </div>

@@ -35,6 +35,13 @@ export const dialogWords = inBoth({
     confirm: "Confirm in the wallet",
     confirmHere: "Confirm",
     cancel: "Not now",
+    // After the confirmation
+    checking: "Checking that nothing has changed …",
+    heldBack: "Your confirmation sent nothing",
+    hasActed:
+      "Since the preview, your account has sent a transaction or confirmed another action. Check that this one does not repeat it.",
+    hasChanged: "The preview has changed:",
+    acceptFigures: "Send it as shown below, even if its figures move again",
     // While it runs
     waits: {
       wallet: "Confirm in your wallet",
@@ -52,6 +59,8 @@ export const dialogWords = inBoth({
     // After it has stopped
     youStopped: (place: number) => `You stopped at step ${place}`,
     stopped: (place: number) => `Stopped at step ${place}`,
+    searching: (place: number) => `Step ${place} may have happened`,
+    keepsLooking: "This window keeps asking the chain, and goes on when it knows. Do not repeat the step.",
     nothingSent: "Nothing was sent.",
     onlyPermission: "Only the permission was sent.",
     nothingMoved: "Nothing has left your wallet but its network fee.",
@@ -91,6 +100,8 @@ export const dialogWords = inBoth({
         "It was sent and is not in a block yet, but may still take effect. Check it in your wallet, and speed it up or cancel it there.",
       Transaction_Unseen:
         "It was sent, but your wallet's node does not answer. Look it up in the wallet's activity before you repeat it.",
+      Request_Unanswered:
+        "The server did not answer, and may have taken the request. Checking again sends the same one, which counts only once.",
       Server_Behind: "The server has not read your last transaction yet. Try again in a minute.",
       Wallet_Behind:
         "Your wallet's node does not have the block that this page shows. Wait a minute, or choose another node in the wallet's network settings.",
@@ -139,6 +150,12 @@ export const dialogWords = inBoth({
     confirm: "ウォレットで承認",
     confirmHere: "実行",
     cancel: "今はしない",
+    checking: "内容に変更がないか確認しています…",
+    heldBack: "今回の確認では何も送信されていません",
+    hasActed:
+      "プレビューの後に、このアカウントでトランザクションの送信または別の操作の確認が行われました。同じ操作の繰り返しでないか確認してください。",
+    hasChanged: "プレビューの内容が変わりました：",
+    acceptFigures: "数値が再び変動しても、以下の内容で送信する",
     waits: {
       wallet: "ウォレットで承認待ち",
       block: "チェーンの確定待ち",
@@ -154,6 +171,9 @@ export const dialogWords = inBoth({
     seeTransaction: "トランザクションを見る",
     youStopped: (place) => `ステップ${place}で中止しました`,
     stopped: (place) => `ステップ${place}で止まりました`,
+    searching: (place) => `ステップ${place}は実行された可能性があります`,
+    keepsLooking:
+      "この画面はチェーンへの確認を続け、結果がわかり次第続行します。このステップを繰り返さないでください。",
     nothingSent: "何も送信されていません。",
     onlyPermission: "送信されたのは使用許可だけです。",
     nothingMoved: "ネットワーク手数料のほかに、ウォレットから出たものはありません。",
@@ -193,6 +213,8 @@ export const dialogWords = inBoth({
         "送信済みですが、まだブロックに取り込まれていません。今後実行される可能性があります。ウォレットで確認し、高速化またはキャンセルしてください。",
       Transaction_Unseen:
         "送信されましたが、ウォレットのノードが応答しません。繰り返す前に、ウォレットの履歴で結果を確認してください。",
+      Request_Unanswered:
+        "サーバーから応答がなく、リクエストが受け付けられた可能性があります。もう一度確認すると同じリクエストを送信しますが、二重には処理されません。",
       Server_Behind:
         "サーバーは直前のトランザクションをまだ読み込んでいません。1分ほど待ってから、もう一度お試しください。",
       Wallet_Behind:

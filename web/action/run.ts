@@ -1,14 +1,20 @@
 import type { TransactionReceipt } from "ethers";
+import { isApproval } from "../../server/actions/stablecoin/wallet.ts";
 import { noteOwnBlock } from "../api/ownBlock.ts";
-import type { ActionStep } from "../saved/deferred.ts";
-import { savedUntil, type NewAction, type SavedActions } from "../saved/savedActions.ts";
+import type { ActionStep, DeferredCalls } from "../saved/deferred.ts";
+import type { NewAction, SavedActions } from "../saved/savedActions.ts";
 import { sendBatch, untilBatchMined } from "../wallet/batches.ts";
-import { demandSelected, failureOf, type Chain } from "../wallet/chain.ts";
+import { demandSelected, FailedAction, failureOf, type Chain } from "../wallet/chain.ts";
 import { untilMined } from "../wallet/following.ts";
+import { takeUnconfirmed } from "../wallet/walletSigner.ts";
 import { batchedCall, promptAt, type Prompt } from "./prompts.ts";
 import { isUnsettled } from "./unsettled.ts";
 
 // Sends a plan's steps through the wallet. A run remembers how far it came, so going on with it repeats no step.
+
+type Follow = () => Promise<TransactionReceipt[]>;
+
+const AT_ONCE = { pollMs: 0, patienceMs: -1 };
 
 export interface Run {
   readonly steps: readonly ActionStep[];
@@ -18,7 +24,9 @@ export interface Run {
   /** The transaction of each step that is done and had one. */
   readonly hashes: (string | undefined)[];
   /** What the wallet has taken, until its outcome is known. Going on only looks for that outcome. */
-  open?: { readonly prompt: Prompt; follow(): Promise<TransactionReceipt[]> } | undefined;
+  open?: { readonly prompt: Prompt; readonly follow: Follow } | undefined;
+  /** The account's last action in this browser that the run knows of (lastAction.ts). */
+  mark?: string | null;
 }
 
 export type WaitsFor = "wallet" | "block" | "owners" | "page";
@@ -44,22 +52,29 @@ export async function goOn(run: Run, on: Running): Promise<void> {
   while (run.doneCount < run.steps.length && !on.isLeft()) {
     const prompt = run.open?.prompt ?? promptAt(run.steps, run.doneCount, on.canBatch);
     run.open ??= await handOver(run, prompt, on);
-    if (run.open !== undefined) {
+    if (run.open === undefined) run.doneCount = prompt.until;
+    else {
       on.onWait(prompt, on.isSlow ? "owners" : "block");
-      const receipts = await run.open.follow().catch((error: unknown) => {
-        if (!isUnsettled(failureOf(error))) run.open = undefined;
-        throw error;
-      });
-      run.open = undefined;
-      run.receipts.push(...receipts);
-      for (const receipt of receipts) {
-        noteOwnBlock(receipt.blockNumber);
-        on.chain.keepTo(receipt);
-      }
-      for (let place = prompt.from; place < prompt.until; place++) run.hashes[place] = receipts.at(-1)!.hash;
+      await settle(run, on.chain);
     }
-    run.doneCount = prompt.until;
   }
+}
+
+/** Follows what the wallet has taken. It stays open unless the chain shows what became of it. */
+export async function settle(run: Run, chain: Chain): Promise<void> {
+  const open = run.open!;
+  const receipts = await open.follow().catch((error: unknown) => {
+    if (!isUnsettled(failureOf(error))) run.open = undefined;
+    throw error;
+  });
+  run.open = undefined;
+  run.receipts.push(...receipts);
+  for (const receipt of receipts) {
+    noteOwnBlock(receipt.blockNumber);
+    chain.keepTo(receipt);
+  }
+  for (let place = open.prompt.from; place < open.prompt.until; place++) run.hashes[place] = receipts.at(-1)!.hash;
+  run.doneCount = open.prompt.until;
 }
 
 /** Does what a prompt asks. Returns how to follow its transaction, if it has one. */
@@ -81,26 +96,57 @@ async function handOver(run: Run, prompt: Prompt, on: Running): Promise<Run["ope
 
 async function sendAlone(step: ActionStep, receipts: readonly TransactionReceipt[], on: Running) {
   const { signer, provider } = on.chain;
-  const call = "data" in step ? step : await step.run(signer, receipts);
+  const call = "data" in step ? step : await step.run(signer, receipts).catch(throwUnanswered);
   if (call === undefined) return undefined;
   const { to, data } = call;
-  const savedBlock = on.isSlow ? await provider.getBlockNumber() : undefined;
-  const sent = await signer.sendTransaction({ to, data }).catch(on.explain);
-  const follow = async () => [await untilMined(provider, sent)];
-  if (savedBlock === undefined) return follow;
-  const steps = [{ kind: "calls", calls: [{ label: step.label, to, data }] }] as const;
-  const saved = on.store.add({ ...on.about, title: step.label, savedBlock, steps, isQueued: true });
-  return () => savedUntil(follow(), on.store, saved);
+  const send = async () => {
+    const sent = await signer.sendTransaction({ to, data }).catch(takeUnconfirmed).catch(on.explain);
+    // The visitor learns at once that an answer was lost, and the dialog goes on looking.
+    const pace = sent.hash === undefined ? AT_ONCE : undefined;
+    return async () => [await untilMined(provider, sent, pace)];
+  };
+  // Sending an approval twice does no harm. A Safe's queue waits for it, though.
+  if (isApproval(call) && !on.isSlow) return await send();
+  return await keepWhileOpen({ title: step.label }, [{ label: step.label, to, data }], on, send);
 }
 
-async function sendTogether(steps: readonly ActionStep[], { chain, store, about, isSlow, pace }: Running) {
+/** A server that gave no answer of its own may have taken the request. */
+function throwUnanswered(error: unknown): never {
+  const { code } = failureOf(error);
+  throw code === "Api_Unreachable" || code === "Api_Failed" ? new FailedAction("Request_Unanswered", {}) : error;
+}
+
+async function sendTogether(steps: readonly ActionStep[], on: Running) {
   const calls = steps.map((step) => ({ label: step.label, to: batchedCall(step)!.to, data: batchedCall(step)!.data }));
+  return await keepWhileOpen({}, calls, on, async (savedBlock) => {
+    const sent = await sendBatch(on.chain, calls, savedBlock);
+    return () => untilBatchMined(on.chain, sent, on.isSlow, on.pace);
+  });
+}
+
+/** Keeps calls listed from before the wallet's prompt, which outlives the page, until their outcome is known. */
+async function keepWhileOpen(
+  own: Partial<Running["about"]>,
+  calls: DeferredCalls["calls"],
+  { chain, store, about, isSlow }: Running,
+  send: (savedBlock: number) => Promise<Follow>,
+): Promise<Follow> {
   const savedBlock = await chain.provider.getBlockNumber();
-  // It is saved first, because the wallet's prompt outlives the page.
-  const saved = store.add({ ...about, savedBlock, steps: [{ kind: "calls", calls }], isQueued: true, isBatch: true });
-  const sent = await sendBatch(chain, calls, savedBlock).catch((error: unknown) => {
+  const saved = store.add({ ...about, ...own, savedBlock, steps: [{ kind: "calls", calls }], isQueued: true });
+  const follow = await send(savedBlock).catch((error: unknown) => {
     store.remove(saved);
     throw error;
   });
-  return () => savedUntil(untilBatchMined(chain, sent, isSlow, pace), store, saved);
+  return async () => {
+    try {
+      const receipts = await follow();
+      store.remove(saved);
+      return receipts;
+    } catch (error) {
+      const failure = failureOf(error);
+      // A Safe's transaction that reverted stays in its queue.
+      if (!isUnsettled(failure) && !(isSlow && failure.code === "Transaction_Reverted")) store.remove(saved);
+      throw error;
+    }
+  };
 }

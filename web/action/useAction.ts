@@ -1,38 +1,27 @@
 import { useQueryClient } from "@tanstack/react-query";
 import { useEffect, useEffectEvent, useRef, useState, type RefObject } from "react";
-import { SIGNING_DELAY_SEC } from "../../server/actions/action.ts";
+import { readMoment } from "../../server/actions/changes.ts";
 import { API_KEY } from "../api/api.tsx";
-import { beforeRefreshes, visit } from "../api/pace.ts";
-import type { Deferral } from "../saved/deferred.ts";
+import { beforeRefreshes } from "../api/pace.ts";
 import { englishOf, purposesOf } from "../saved/savedActions.ts";
 import { useSaved } from "../saved/useSaved.ts";
-import type { Batching } from "../wallet/batches.ts";
 import type { Chain, FailedAction } from "../wallet/chain.ts";
 import { useWallet } from "../wallet/wallet.tsx";
-import type { Action, Plan } from "./plan.ts";
-import { grantsOf, leftOverOf, type Grant } from "./grants.ts";
-import { previewApi } from "./portalApi.ts";
+import type { Changed } from "./checking.ts";
+import { leftOverOf, type Grant } from "./grants.ts";
+import { markAction } from "./lastAction.ts";
+import type { Action } from "./plan.ts";
+import type { Prepared } from "./preparing.ts";
 import { promptAt, type Prompt } from "./prompts.ts";
-import type { Run, WaitsFor } from "./run.ts";
+import type { WaitsFor } from "./run.ts";
 
 // The stages of an action's dialog, from its preview to its ending.
 
-/** A plan with what is known of the account and its wallet, and how far its steps have come. */
-export interface Prepared {
-  readonly plan: Plan;
-  readonly chain: Chain;
-  readonly isSlow: boolean;
-  readonly deferral: Deferral | undefined;
-  readonly batching: Batching;
-  /** By the place of their steps. */
-  readonly grants: readonly (Grant | undefined)[];
-  readonly run: Run;
-}
-
 export type Stage =
   | { name: "planning" }
-  | { name: "refused"; failure: FailedAction }
-  | { name: "planned"; of: Prepared; isBatchRefused?: boolean }
+  | { name: "refused"; failure: FailedAction; changed?: Changed }
+  | { name: "planned"; of: Prepared; isBatchRefused?: boolean; changed?: Changed }
+  | { name: "checking"; of: Prepared }
   | { name: "saved"; of: Prepared; key: string }
   | { name: "running"; of: Prepared; prompt?: Prompt; waitsFor?: WaitsFor }
   | { name: "halted"; of: Prepared; prompt: Prompt | undefined; failure: FailedAction; leftOver?: Grant | undefined }
@@ -40,9 +29,24 @@ export type Stage =
 
 /** How long a finished preview waits for the wallet's word on batches. Some never answer a method that they lack. */
 const ANSWER_MS = 5_000;
+/** The pause between two searches for a transaction whose outcome is unknown. */
+const SEARCH_MS = 2_000;
+/** These failures are the wallet's, and say nothing about the plan. */
+const OF_WALLET = /^(Wallet_(?!Failed)|Account_Changed)/;
 
 /** This tab remembers the accounts that get single steps. */
 const singleKey = ({ account }: Chain) => `rackbond.single ${account.toLowerCase()}`;
+
+const loadParts = async () => {
+  const [chain, batches, preparing, checking, run] = await Promise.all([
+    import("../wallet/chain.ts"),
+    import("../wallet/batches.ts"),
+    import("./preparing.ts"),
+    import("./checking.ts"),
+    import("./run.ts"),
+  ]);
+  return { ...chain, ...batches, ...preparing, ...checking, ...run };
+};
 
 export function useAction(action: RefObject<Action>, openChain: () => Promise<Chain>) {
   const client = useQueryClient();
@@ -57,39 +61,16 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
   // The action was made from the figures of the account that opened the dialog.
   const [opener] = useState(account!);
 
-  const planned = async (): Promise<Stage> => {
-    const { demandAccount, demandBlock, failureOf, FailedAction } = await import("../wallet/chain.ts");
+  const planned = async (asksWallet = true): Promise<Extract<Stage, { name: "planned" | "refused" }>> => {
+    const { demandAccount, failureOf, batchingOf, prepare } = await loadParts();
     try {
-      const [chain, { batchingOf }, { demandOwnContracts }] = await Promise.all([
-        openChain(),
-        import("../wallet/batches.ts"),
-        import("../../server/actions/ownContracts.ts"),
-      ]);
+      const chain = await openChain();
       demandAccount(chain, opener);
-      const asking = isNamed || sessionStorage.getItem(singleKey(chain)) !== null ? undefined : batchingOf(chain);
-      const deferring = isNamed ? await import("../saved/deferred.ts") : undefined;
-      const api = previewApi(await (isNamed ? chain.provider.getBlockNumber() : demandBlock(chain, visit.blockNumber)));
-      const deferral = deferring?.openDeferral(chain.chainId, chain.account, api);
-      const isSlow = isNamed || (await chain.signer.isContract());
-      const planning = {
-        ...chain,
-        api: deferral?.api ?? api,
-        signingDelaySec: isSlow ? SIGNING_DELAY_SEC : undefined,
-        signsEachStep: isSlow && !isNamed,
-      };
-      const { plan, grants } = await chain.reading(async () => {
-        const made = await action.current.plan(planning, mined.current);
-        if (made.isUndoing === true) return { plan: made, grants: [] };
-        const calls = made.steps.flatMap((step) => ("data" in step ? step : (step.inBatch ?? [])));
-        const [given] = await Promise.all([grantsOf(chain, made.steps), demandOwnContracts(chain, calls)]);
-        return { plan: made, grants: given };
-      });
-      if (plan.steps.some(({ label }) => mined.current.has(englishOf(label))))
-        throw new FailedAction("Action_PartlyDone", {});
-      const run = { steps: plan.steps, doneCount: 0, receipts: [], hashes: [] };
+      const isSingle = isNamed || !asksWallet || sessionStorage.getItem(singleKey(chain)) !== null;
+      const asking = isSingle ? undefined : batchingOf(chain);
+      const of = await prepare(action.current, chain, mined.current, isNamed);
       const silence = new Promise<undefined>((resolve) => setTimeout(() => resolve(undefined), ANSWER_MS));
-      const batching = await Promise.race([asking, silence]);
-      return { name: "planned", of: { plan, chain, isSlow, deferral, batching, grants, run } };
+      return { name: "planned", of: { ...of, batching: await Promise.race([asking, silence]) } };
     } catch (error) {
       return { name: "refused", failure: failureOf(error) };
     }
@@ -112,13 +93,17 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
     return { ...of, batching: undefined };
   };
 
-  const halt = async (of: Prepared, failure: FailedAction) => {
-    const { run, batching, chain, grants, plan } = of;
-    const { steps, doneCount } = run;
-    // Sending an approval twice does no harm.
-    for (const [place, { label }] of steps.entries())
+  /** A new plan must not repeat these. Sending an approval twice does no harm. */
+  const noteMined = ({ run, grants, plan }: Prepared) => {
+    for (const [place, { label }] of run.steps.entries())
       if (run.hashes[place] !== undefined && grants[place] === undefined && plan.isUndoing !== true)
         mined.current.add(englishOf(label));
+  };
+
+  const halt = async (of: Prepared, failure: FailedAction) => {
+    const { run, batching, chain, grants } = of;
+    const { steps, doneCount } = run;
+    noteMined(of);
     const prompt = run.open?.prompt ?? (steps[doneCount] && promptAt(steps, doneCount, batching !== undefined));
     const { code } = failure;
     if (code === "Batch_Refused" && doneCount === 0) {
@@ -129,23 +114,57 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
     const mayBeUpgrade = code === "Wallet_Declined" && prompt?.asks === "batch" && batching === "ready";
     const halted = {
       name: "halted",
-      of: mayBeUpgrade || code.startsWith("Batch_") ? singly(of) : of,
+      of: mayBeUpgrade || code === "Batch_Refused" || code === "Batch_Failed" ? singly(of) : of,
       prompt,
       failure,
     } as const;
     setStage(halted);
-    if (run.open !== undefined) return;
+    if (run.open !== undefined) return void setTimeout(() => void search(of), SEARCH_MS);
     const leftOver = await leftOverOf(chain, grants.slice(0, doneCount)).catch(() => undefined);
     setStage((now) => (now === halted ? { ...halted, leftOver } : now));
   };
 
+  /** Looks again for a transaction whose outcome is unknown, and goes on once it is in a block. */
+  const search = async (of: Prepared) => {
+    const { failureOf, settle } = await loadParts();
+    if (isLeft.current) return;
+    try {
+      await settle(of.run, of.chain);
+    } catch (error) {
+      return await halt(of, failureOf(error));
+    }
+    noteMined(of);
+    await (of.run.doneCount < of.run.steps.length ? confirm(of) : send(of));
+  };
+
+  /** Makes the plan again, and sends the steps that are left if nothing has changed. */
+  const confirm = async (of: Prepared, acceptsFigures = false) => {
+    // The button is disabled at once, so that a double click does not pay twice.
+    setStage({ name: "checking", of });
+    const place = ++previewCount.current;
+    const { compareWith, failureOf, isPartlyDone } = await loadParts();
+    const next = await beforeRefreshes(planned(false));
+    const now = next.name === "planned" ? next.of : undefined;
+    const moment = now?.moment ?? (await readMoment(of.chain, !isNamed).catch(failureOf));
+    if (isLeft.current || place !== previewCount.current) return;
+    if (moment instanceof Error) return await halt(of, moment);
+    // Nothing is awaited from here until `send` has left its mark, so only one of two tabs passes.
+    const found = compareWith(of, now, moment.nonce, acceptsFigures);
+    if (next.name === "planned") {
+      if (found !== undefined) return setStage({ ...next, of: { ...next.of, batching: of.batching }, changed: found });
+    } else if (OF_WALLET.test(next.failure.code)) return await halt(of, next.failure);
+    else if (found !== undefined || !isPartlyDone(of))
+      return setStage({ ...next, changed: found ?? { changes: [], hasActed: false } });
+    await send(of);
+  };
+
   /** Begins the steps, or goes on with them. */
-  const confirm = async (of: Prepared) => {
+  const send = async (of: Prepared) => {
     const { plan, chain, isSlow, deferral, run } = of;
     const confirmed = action.current;
-    // The button is disabled at once, so that a double click does not pay twice.
     setStage({ name: "running", of });
-    const { failureOf } = await import("../wallet/chain.ts");
+    run.mark = markAction(chain);
+    const { failureOf, goOn } = await loadParts();
     try {
       const about = { title: confirmed.title, summary: plan.summary ?? [], purposes: purposesOf(plan.steps) };
       if (deferral !== undefined) {
@@ -157,7 +176,6 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
         }
         run.doneCount = plan.steps.length;
       }
-      const { goOn } = await import("./run.ts");
       await goOn(run, {
         chain,
         canBatch: of.batching !== undefined,
@@ -173,6 +191,7 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
       return;
     }
     if (run.doneCount < plan.steps.length) return;
+    markAction(chain);
     setStage({ name: "done", of });
     void client.invalidateQueries({ queryKey: [API_KEY] }).then(() => setPageRead(true));
     confirmed.onDone?.();
@@ -187,5 +206,5 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
     return () => void (isLeft.current = true);
   }, []);
   const sendSingly = (of: Prepared) => setStage({ name: "planned", of: singly(of) });
-  return { stage, isPageRead, preview, confirm, sendSingly };
+  return { stage, isPageRead, preview, confirm, send, sendSingly };
 }

@@ -58,7 +58,9 @@ async function answer(signer: Wallet, call: Parameters<Eip1193Provider["request"
     }
     case "eth_sendTransaction": {
       const { to = null, data = null, value = null, gas: gasLimit = null } = first as Transaction;
-      return (await signer.sendTransaction({ to, data, value, gasLimit })).hash;
+      const signed = await signer.signTransaction(await signer.populateTransaction({ to, data, value, gasLimit }));
+      // The portal reads from an error whether the transaction may be on its way, so it gets the node's own.
+      return await RELAY.request({ method: "eth_sendRawTransaction", params: [signed] });
     }
     default:
       if (call.method.startsWith("eth_")) return await RELAY.request(call);

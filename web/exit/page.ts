@@ -1,5 +1,6 @@
 import { getAddress } from "ethers";
 
+import { askAbout, type Asked } from "../../server/actions/changes.ts";
 import { holdingsOf } from "../../server/exit/holdings.ts";
 import { openHolder, type Holder, type Step } from "../../server/exit/steps.ts";
 import { takeRequestsBack, VERBS, type Verb } from "../../server/exit/verbs.ts";
@@ -16,6 +17,7 @@ import { switchWallet } from "../wallet/walletChain.ts";
 import { discoverWallets } from "../wallet/walletDiscovery.ts";
 import { WalletProblem } from "../wallet/walletFault.ts";
 import type { SearchWatch } from "../wallet/walletLogs.ts";
+import { takeUnconfirmed } from "../wallet/walletSigner.ts";
 import { keepReadable } from "../errorText.ts";
 import { ENGLISH_FAULTS } from "../words/walletFaults.ts";
 import { confirmStep, button, chosen, element, part, showHoldings, showLine } from "./view.ts";
@@ -77,8 +79,8 @@ async function working(work: () => Promise<void>): Promise<void> {
   try {
     await work();
   } catch (error) {
-    const { code, message } = failureOf(error);
-    part("failure").textContent = FAULTS[code] ?? (message === code ? UNREADABLE : message);
+    const { code, message, facts } = failureOf(error);
+    part("failure").textContent = FAULTS[code] ?? facts["en"] ?? (message === code ? UNREADABLE : message);
     part("failure").scrollIntoView({ block: "nearest" });
   } finally {
     setBusy(false);
@@ -136,7 +138,7 @@ async function run(verb: Verb, holder: Holder, chain: Chain): Promise<void> {
           acceptUnbackedLoan: (part("accept") as HTMLInputElement).checked,
           acceptBrokenLease: (part("acceptLease") as HTMLInputElement).checked,
         },
-        offer: (step, effects) => offer(chain, step, effects),
+        offer: (...offered) => offer(chain, ...offered),
         note: showLine,
         remark: showLine,
       },
@@ -149,18 +151,21 @@ async function run(verb: Verb, holder: Holder, chain: Chain): Promise<void> {
 }
 
 async function offer(
-  { signer, provider, chainId, keepTo }: Chain,
+  chain: Chain,
   { text, to, data }: Step,
   effects: readonly string[] = [],
+  asked?: Asked,
 ): Promise<boolean> {
+  const { signer, provider, chainId, keepTo } = chain;
   const outcome = element("small");
   showLine(text, ...[`To ${to}`, ...effects].map((line) => element("small", line)), outcome);
-  const isAgreed = await confirmStep(outcome);
+  const isAgreed = await askAbout(chain, asked, () => confirmStep(outcome));
   outcome.textContent = isAgreed ? "Given to your wallet" : "Skipped";
   if (!isAgreed) return false;
   // The gas of interest and appraisals depends a little on the block's time.
   const gasLimit = await gasLimitOn(provider, await signer.estimateGas({ to, data }), data);
-  const receipt = await untilMined(provider, await signer.sendTransaction({ to, data, gasLimit, chainId }));
+  const sent = await signer.sendTransaction({ to, data, gasLimit, chainId }).catch(takeUnconfirmed);
+  const receipt = await untilMined(provider, sent);
   keepTo(receipt);
   outcome.textContent = `Done: ${receipt.hash}`;
   return true;

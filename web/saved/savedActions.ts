@@ -18,10 +18,8 @@ export interface SavedAction {
   readonly searchedBlock?: number;
   /** When a message to sign in is no longer accepted. */
   readonly expiresAt?: number;
-  /** The signers have it from a connected wallet, and need no file. */
+  /** A connected wallet has it, so nobody needs a file. */
   readonly isQueued?: boolean;
-  /** The wallet took its calls as one batch. */
-  readonly isBatch?: boolean;
   readonly steps: readonly DeferredStep[];
   readonly doneCount: number;
   /** The transactions that executed its calls, or in which they failed. */
@@ -67,20 +65,6 @@ export function savedActionsIn(storage: BrowserStorage, deploymentId: string, ac
       onChange?.();
     },
   };
-}
-
-/** Keeps a Safe's call or a wallet's batch listed until it has an outcome, because the page may be closed before that. */
-export async function savedUntil<T>(outcome: Promise<T>, store: SavedActions, saved: SavedAction): Promise<T> {
-  try {
-    const result = await outcome;
-    store.remove(saved);
-    return result;
-  } catch (error) {
-    // After any other error the call may still be in the queue.
-    const { code } = error as { code?: unknown };
-    if (code === "Transaction_FailedInside" || code === "Batch_Failed") store.remove(saved);
-    throw error;
-  }
 }
 
 export function isOpen({ steps, doneCount, hasFailed }: SavedAction): boolean {

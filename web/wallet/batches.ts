@@ -89,9 +89,9 @@ export async function untilBatchMined(
     const said = await wallet.request({ method: "wallet_getCallsStatus", params: [sent.id] }).catch(() => undefined);
     const { status, receipts: named } = Object(said) as Status;
     const kind = Math.floor(status / 100);
-    if (kind === 4) throw new FailedAction("Batch_Failed", {});
     if (kind === 1 || (kind === 2 && named?.length)) answeredMs = Date.now();
-    // MetaMask reports a batch that was sped up as reverted, and names no transaction.
+    // MetaMask reports a batch that was sped up as reverted, and names no transaction. It also reports one as never
+    // sent if its node lost the answer. So only the chain shows that a batch failed.
     const reading = kind === 1 ? undefined : named?.length ? receiptsOf(provider, named) : search();
     const receipts = await reading?.catch(() => undefined);
     if (receipts !== undefined) {

@@ -9,7 +9,9 @@ import { walletFaultOf } from "./walletFault.ts";
 // same account and nonce, so the first hash may never get into a block.
 
 /** What a wallet sent. `nonce` is the least one that the wallet can have used. */
-export type Sent = Pick<TransactionResponse, "hash" | "from" | "to" | "data" | "value" | "nonce"> & {
+export type Sent = Pick<TransactionResponse, "from" | "to" | "data" | "value" | "nonce"> & {
+  /** Undefined if the wallet's answer was lost. Only the blocks can then show whether it sent anything. */
+  readonly hash?: string;
   /** The newest block before the wallet's prompt. */
   readonly sentBlock?: number;
   /** The newest block at the first look after the wallet's answer. It is kept here for a later wait. */
@@ -31,6 +33,7 @@ export async function untilMined(
   { pollMs, patienceMs } = PATIENT,
   waitMs = WAIT_MS,
 ): Promise<TransactionReceipt> {
+  const { hash } = sent;
   let isContract: boolean | undefined;
   const look = lookFor(provider, sent, async () => (isContract ??= isContractCode(await provider.getCode(sent.from))));
   const sentMs = Date.now();
@@ -47,17 +50,20 @@ export async function untilMined(
       if (error instanceof FailedAction) throw error;
       // A visitor who looks at another chain in the wallet comes back to this one.
       if (walletFaultOf(error) === "Wallet_OtherChain") answeredMs = Date.now();
-      if (Date.now() - answeredMs > patienceMs) throw new FailedAction("Transaction_Unseen", { hash: sent.hash });
+      if (hash !== undefined && Date.now() - answeredMs > patienceMs)
+        throw new FailedAction("Transaction_Unseen", { hash });
     }
-    if (Date.now() - sentMs > (isContract === true ? waitMs.contract : waitMs.key))
-      throw new FailedAction("Transaction_Pending", { hash: sent.hash });
+    const waitedMs = Date.now() - sentMs;
+    if (hash === undefined && waitedMs > patienceMs) throw new FailedAction("Wallet_Unconfirmed", {});
+    if (hash !== undefined && waitedMs > (isContract === true ? waitMs.contract : waitMs.key))
+      throw new FailedAction("Transaction_Pending", { hash });
     await new Promise((resolve) => setTimeout(resolve, pollMs));
   }
 }
 
 /** Owners can execute several transactions in one. Each has its own event, with the hash that the Safe's wallet gave. */
 function hasFailedInside({ logs }: TransactionReceipt, { hash, from }: Sent): boolean {
-  const own = logs.filter(({ topics, data }) => topics[1] === hash || data.startsWith(hash));
+  const own = logs.filter(({ topics, data }) => hash !== undefined && (topics[1] === hash || data.startsWith(hash)));
   return hasInnerFailure({ logs: own.length > 0 ? own : logs }, from);
 }
 
@@ -72,13 +78,13 @@ function lookFor(
   let afterBlock = sent.sentBlock ?? 0;
   const passed = new Set<number>();
   return async () => {
-    const { receipt } = await inclusionOf(provider, sent.hash);
+    const { receipt } = sent.hash === undefined ? {} : await inclusionOf(provider, sent.hash);
     if (receipt !== undefined) return receipt;
     // A contract wallet has no transaction to show while its owners sign.
     if (await isContract()) return undefined;
     const toBlock = await provider.getBlockNumber();
     const answeredBlock = (sent.answeredBlock ??= toBlock);
-    known ??= (await provider.getTransaction(sent.hash)) ?? undefined;
+    if (sent.hash !== undefined) known ??= (await provider.getTransaction(sent.hash)) ?? undefined;
     // A smart account's transaction belongs to another account, which sends it again by itself.
     if (known !== undefined && known.from !== sent.from) return undefined;
 
@@ -90,7 +96,7 @@ function lookFor(
     if (found === undefined) return undefined;
     const { receipt: outcome } = await inclusionOf(provider, found.hash);
     if (outcome === undefined || isSame(asked, found)) return outcome;
-    const facts = { hash: sent.hash, replacedBy: found.hash };
+    const facts = { ...(sent.hash !== undefined && { hash: sent.hash }), replacedBy: found.hash };
     throw new FailedAction(isCancelling(found) ? "Transaction_Cancelled" : "Transaction_Replaced", facts);
   };
 }

@@ -8,7 +8,24 @@ import {
 import { demandSize, gasLimitOn } from "../../server/protocol/gasLimit.ts";
 import { mayFollowBroadcast, type RpcError } from "../../server/protocol/nodeError.ts";
 import { isContractCode } from "../../server/protocol/safe.ts";
+import type { Sent } from "./following.ts";
 import { nodeErrorIn, walletFaultOf, WalletProblem } from "./walletFault.ts";
+
+/** The wallet failed, but may have sent this. */
+class Unconfirmed extends WalletProblem {
+  readonly sent: Sent;
+
+  constructor(sent: Sent) {
+    super("Wallet_Unconfirmed");
+    this.sent = sent;
+  }
+}
+
+/** Returns what a wallet may have sent despite this error, so that it can be followed. Throws any other error again. */
+export function takeUnconfirmed(error: unknown): Sent {
+  if (error instanceof Unconfirmed) return error.sent;
+  throw error;
+}
 
 /**
  * An account of the wallet. It answers as soon as the wallet has sent a transaction. The signer of ethers also waits
@@ -36,11 +53,12 @@ export class WalletSigner extends JsonRpcSigner {
     // because the transaction names the chain.
     const checked = { ...request, to, chainId: (await provider.getNetwork()).chainId };
     const sending = isContract ? this.#propose(checked) : this.#send(checked, gasLimit);
+    const asked = { from: address, to, data: request.data ?? "0x", value: BigInt(request.value ?? 0), nonce };
     const hash = await sending.catch((error: unknown) => {
-      throw mayBeSent(error) ? new WalletProblem("Wallet_Unconfirmed") : error;
+      throw mayBeSent(error) ? new Unconfirmed({ ...asked, sentBlock }) : error;
     });
-    const known = { hash, from: address, to, data: request.data ?? "0x", value: BigInt(request.value ?? 0), nonce };
-    return Object.assign(new TransactionResponse(known as TransactionResponseParams, provider), { sentBlock });
+    const known = { ...asked, hash } as TransactionResponseParams;
+    return Object.assign(new TransactionResponse(known, provider), { sentBlock });
   }
 
   /** Whether the account is a contract, such as a Safe, whose owners may take days. */
