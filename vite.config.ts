@@ -29,6 +29,8 @@ export default defineConfig(({ command }) => {
       // What every page needs is in two files, libraries and our code. Split by the pages that share it, it is dozens.
       rolldownOptions: {
         output: {
+          // Every browser shows a text file, and some only save Markdown.
+          assetFileNames: ({ names }) => `assets/[name]-[hash]${names[0]?.endsWith(".md") ? ".txt" : "[extname]"}`,
           codeSplitting: {
             groups: [
               { name: "frame", tags: ["$initial"], test: /node_modules/ },

@@ -1,4 +1,5 @@
 import { KNOWN_ISSUES, SEVERITIES, USES, type KnownIssue } from "../../server/protocol/financing/knownIssues.ts";
+import { ISSUE_TEXTS } from "../../server/wording/knownIssueTexts.ts";
 import { ISSUE_DETAILS, type TestName } from "./knownIssueDetails.ts";
 
 // Writes the issues of docs/rules/known-issues.md, and names their tests.
@@ -12,7 +13,8 @@ export function listKnownIssueFiles(): string[] {
 }
 
 function describeIssue({ number, title, exposed }: KnownIssue): string {
-  const { place, move, bound, reason, shownBy } = ISSUE_DETAILS[number]!;
+  const { place, reason, shownBy } = ISSUE_DETAILS[number]!;
+  const { move, bound } = ISSUE_TEXTS[number]!.en;
   const deals = typeof exposed === "string" ? exposed : exposed.map((use) => USES[use].en).join(", ");
   return [
     `### ${number}. ${title.en}\n`,

@@ -28,9 +28,13 @@ describe("the known issues on a facility's page", function () {
     await fold.getByText("A lone bidder sets the price").waitFor();
     const numbers = await Promise.all((await fold.locator("li").all()).map((item) => item.getAttribute("value")));
     expect(numbers).to.include.members(["1", "3", "4", "15", "19"]).and.not.include("5").and.not.include("16");
+    await fold.getByText(/an operator without a rival waits.* The most that it can cost: the lot's worth\./).waitFor();
     expect(await fold.innerText())
-      .to.contain("With loans against shares, also 38, 39, 40, 41, 42, 43.")
-      .and.not.contain("0.9.0");
+      .to.match(/Only with loans against shares\s+The first depositor/)
+      .and.not.match(/0\.9\.0|\d, \d/);
+    const manual = await page.request.get((await fold.getByRole("link").getAttribute("href"))!);
+    expect(manual.headers()["content-type"]).to.contain("text/plain");
+    expect(await manual.text()).to.contain("### 3. A lone bidder sets the price");
     expect(await faultsOf(page, "known-issues", true)).to.deep.equal([]);
 
     await page.getByRole("banner").getByText("日本語").click();

@@ -1,4 +1,5 @@
 import { List, Stack, Text } from "@mantine/core";
+import { lazy, Suspense } from "react";
 import { OLDER_ISSUES } from "../../../../server/older/knownIssues.ts";
 import {
   KNOWN_ISSUES,
@@ -6,38 +7,60 @@ import {
   listUses,
   type KnownIssue,
 } from "../../../../server/protocol/financing/knownIssues.ts";
+import { counted } from "../../../../server/protocol/plural.ts";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import { Fold } from "../../../components/Fold.tsx";
+import { InEnglish } from "../../../components/InEnglish.tsx";
 import { inBoth, useLanguage, useWords } from "../../../language.tsx";
+
+const IssueText = lazy(() => import("./IssueText.tsx"));
+
+// The build copies these pages of the manual beside the portal.
+const ISSUES_PAGE = new URL("../../../../docs/rules/known-issues.md", import.meta.url).href;
+const UPGRADING_PAGE = new URL("../../../../docs/guide/running/upgrading.md", import.meta.url).href;
 
 const issueWords = inBoth({
   en: {
-    title: (numbers: string) => `Known issues of the contracts: ${numbers}`,
-    lead: "These defects can hurt a deal with this facility's terms. The manual's page “Known issues” says who can cause each, and the most that it can cost. ",
+    title: (count: number, isMore: boolean) =>
+      `${isMore ? "More than " : ""}${counted(count, "known issue")} of the contracts`,
+    lead: "These defects can hurt a deal with this facility's terms.",
+    issuesPage: "The manual's page “Known issues”",
+    upgradingPage: "The manual's page “Upgrading”, on older contracts",
     older:
-      "This facility runs on contracts of version 0.9.0 or earlier, which also have errors that lose money and were fixed later. For example, an operator can put off enforcement while telemetry is halted, or have sound loans liquidated. The manual's page “Upgrading” lists them.",
-    more: " and more",
+      "This facility runs on contracts of version 0.9.0 or earlier, which also have errors that lose money and were fixed later. For example, an operator can put off enforcement while telemetry is halted, or have sound loans liquidated.",
     none: "None",
-    further: (use: string, numbers: string) => `With ${use}, also ${numbers}.`,
+    further: (use: string) => `Only with ${use}`,
   },
   ja: {
-    title: (numbers) => `コントラクトの既知の問題：${numbers}`,
-    lead: "この案件の条件では、次の不具合の影響を受けるおそれがあります。誰が引き起こせるかと損失の上限は、マニュアルの「Known issues」にあります。",
+    title: (count, isMore) => `コントラクトの既知の問題（${count}件${isMore ? "ほか" : ""}）`,
+    lead: "この案件の条件では、次の不具合の影響を受けるおそれがあります。",
+    issuesPage: "マニュアルの「Known issues」",
+    upgradingPage: "旧版のコントラクトに関するマニュアルの「Upgrading」",
     older:
-      "この案件はバージョン0.9.0以前のコントラクトで動作しており、後の版で修正された、損失につながる不具合も残っています。たとえば、GPU事業者は報告の停止中に担保権の実行を遅らせたり、健全な借入を清算させたりできます。一覧はマニュアルの「Upgrading」にあります。",
-    more: "ほか",
+      "この案件はバージョン0.9.0以前のコントラクトで動作しており、後の版で修正された、損失につながる不具合も残っています。たとえば、GPU事業者は報告の停止中に担保権の実行を遅らせたり、健全な借入を清算させたりできます。",
     none: "なし",
-    further: (use, numbers) => `${use}を利用する場合は、さらに：${numbers}`,
+    further: (use) => `${use}を利用する場合に限る`,
   },
 });
 
-function IssueList({ issues }: { issues: readonly KnownIssue[] }) {
+function ManualLink({ href, text }: { href: string; text: string }) {
+  return (
+    <a href={href} target="_blank" rel="noreferrer">
+      {text}
+      <InEnglish />
+    </a>
+  );
+}
+
+/** The texts describe the present contracts, so an older facility's issues have only their titles. */
+function IssueList({ issues, hasTexts }: { issues: readonly KnownIssue[]; hasTexts: boolean }) {
   const { language } = useLanguage();
   return (
-    <List type="ordered" size="sm" spacing={4} mt="xs" withPadding>
+    <List type="ordered" size="sm" spacing="xs" mt="xs" withPadding>
       {issues.map(({ number, title }) => (
         <List.Item key={number} value={number}>
-          {title[language]}
+          <b>{title[language]}</b>
+          <Suspense>{hasTexts && <IssueText number={number} />}</Suspense>
         </List.Item>
       ))}
     </List>
@@ -58,7 +81,7 @@ export function KnownIssues({ facility }: { facility: Facility }) {
   return (
     <Fold
       id="known-issues"
-      title={words.title(facility.knownIssues.join(", ") + (facility.isBeforeRevision ? words.more : ""))}
+      title={words.title(facility.knownIssues.length, facility.isBeforeRevision)}
       isOpen={facility.isBeforeRevision}
       lead={words.lead}
       isSection
@@ -73,15 +96,17 @@ export function KnownIssues({ facility }: { facility: Facility }) {
           <div key={heading}>
             <h3>{heading}</h3>
             {group.length === 0 && <Text size="sm">{words.none}</Text>}
-            <IssueList issues={group} />
+            <IssueList issues={group} hasTexts={facility.hasAgentPowers} />
           </div>
         ))}
-        {listUses(all).map(({ words: use, issues, numbers }) => (
+        {listUses(all).map(({ words: use, issues }) => (
           <div key={use.en}>
-            <Text size="sm">{words.further(use[language], numbers.join(", "))}</Text>
-            <IssueList issues={issues} />
+            <h3>{words.further(use[language])}</h3>
+            <IssueList issues={issues} hasTexts={facility.hasAgentPowers} />
           </div>
         ))}
+        <ManualLink href={ISSUES_PAGE} text={words.issuesPage} />
+        {!facility.hasAgentPowers && <ManualLink href={UPGRADING_PAGE} text={words.upgradingPage} />}
       </Stack>
     </Fold>
   );
