@@ -14,7 +14,9 @@ describe("the deadlines", function () {
     await page.getByText("Command", { exact: true }).first().click();
     await lookAt(page, "deadlines");
 
-    await page.getByRole("combobox", { name: "Role" }).selectOption("rater");
+    const role = page.getByRole("combobox", { name: "Role" });
+    expect(await role.locator("option").allInnerTexts()).to.include.members(["Investor", "Keeper, or anyone"]);
+    await role.selectOption("rater");
     await page.getByText("value curve").first().waitFor({ state: "detached" });
     await settled(page);
     const commands = await page.locator("tbody code").allTextContents();

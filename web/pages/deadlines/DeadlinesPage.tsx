@@ -1,7 +1,7 @@
 import { Checkbox, Group, NativeSelect } from "@mantine/core";
 import { useInputState } from "@mantine/hooks";
 import { useState } from "react";
-import type { RoleFilter } from "../../../server/schemas/deadlines.ts";
+import { DEADLINE_ROLES, type RoleFilter } from "../../../server/schemas/deadlines.ts";
 import { ROLE_WORDS } from "../../../server/wording/deadlineWords.ts";
 import { useWholeList } from "../../api/api.tsx";
 import { Deadlines } from "../../components/Deadlines.tsx";
@@ -9,8 +9,6 @@ import { PageHead } from "../../components/PageHead.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { deadlineWords } from "../../words/deadlines.ts";
-
-const ROLES = ["lessee", "operator", "sponsor", "auditor", "rater", "risk", "arbiter", "agent", "admin"] as const;
 
 export default function DeadlinesPage() {
   const words = useWords(deadlineWords);
@@ -31,7 +29,7 @@ export default function DeadlinesPage() {
           onChange={({ target }) => setRole(target.value as typeof role)}
           data={[
             all,
-            ...ROLES.map((value) => ({ value, label: ROLE_WORDS[value][language] })),
+            ...DEADLINE_ROLES.map((value) => ({ value, label: ROLE_WORDS[value][language] })),
             { value: "staff", label: words.staff },
           ]}
         />
