@@ -154,6 +154,7 @@ describe("the compute market", function () {
     const before = await cashOf(wallets.first);
     await act(page, "Buy from this holder");
     expect((await cashOf(wallets.first)) - before).to.equal(18n * USD);
+    await rowsOf(first.page, "Your payments").filter({ hasText: "Resold" }).getByText("18.00 tUSD").waitFor();
 
     await page.goto("/compute/hours");
     await press(rowsOf(page, "Hours that you hold").first(), "Use or pass on…");

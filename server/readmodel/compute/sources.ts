@@ -31,6 +31,7 @@ import { assetsOf, type Piece, type Request } from "./matching/offer.ts";
 import { openSolver } from "./matching/solver.ts";
 import { filedHoursBefore, openMeasuring } from "./measured.ts";
 import { demandOf, ordersBefore } from "./orders.ts";
+import { readPayments } from "./payments.ts";
 import { refundsBefore, rightsBefore, shownRefund, shownRight } from "./rights.ts";
 import { shownSeries, storedSeries } from "./series.ts";
 import { MAX_STOCK_COUNT, offersOf, stocksOf, type SeriesOffer, type Wanted } from "./supply.ts";
@@ -147,6 +148,7 @@ export function computeSources({ view, chainId, addresses, tokens, proofs, contr
     },
     rights: (holder: string, page: Page) => shown((now) => rightsBefore(now, holder, page), shownRight),
     refunds: (holder: string, page: Page) => shown((now) => refundsBefore(now, holder, page), shownRefund),
+    payments: (account: string, page: Page) => view((now) => readPayments(now, account, page)),
     orders: (buyer: string, page: Page) => view((now) => ordersBefore(now, buyer, page)),
     bids: (buyer: string, page: Page) => view((now) => bidsBefore(now, buyer, page)),
     listings: (page: Page, filter: ListingFilter) => shown((now) => listingsBefore(now, page, filter), shownListing),

@@ -5,6 +5,7 @@ import {
   Count,
   Hash,
   PageLimit,
+  SignedAmount,
   U64,
   UnixTime,
   oneOf,
@@ -112,6 +113,43 @@ export const PaidRefundSchema = Type.Object(
   strict,
 );
 
+/** `Kept` takes back a payment that the token refused, and `Collected` is its later withdrawal. */
+export const HOURS_PAYMENT_KINDS = [
+  "Bought",
+  "BoughtResale",
+  "Resold",
+  "PremiumPaid",
+  "PremiumReturned",
+  "OrderPlaced",
+  "OrderReturned",
+  "BidPlaced",
+  "BidReturned",
+  "Refunded",
+  "BondPosted",
+  "BondWithdrawn",
+  "Kept",
+  "Collected",
+] as const;
+
+export const HoursPaymentSchema = Type.Object(
+  {
+    eventId: U64,
+    paidAt: UnixTime,
+    kind: oneOf(HOURS_PAYMENT_KINDS),
+    assets: Type.String({ ...SignedAmount, description: "positive to the account, negative from it" }),
+    heldAssets: Type.String({
+      ...Amount,
+      description: "a resale's premium, which its seller gets once the hours are settled as delivered",
+    }),
+    series: orNull(SeriesNameSchema),
+    gpuCount: orNull(Count),
+    fromAt: orNull(UnixTime),
+    untilAt: orNull(UnixTime),
+    transactionHash: Hash,
+  },
+  strict,
+);
+
 export const ListingSchema = Type.Object(
   {
     listingId: U64,
@@ -141,4 +179,5 @@ export type Allocation = Static<typeof AllocationSchema>;
 export type StandingOrder = Static<typeof StandingOrderSchema>;
 export type OwnBid = Static<typeof OwnBidSchema>;
 export type PaidRefund = Static<typeof PaidRefundSchema>;
+export type HoursPayment = Static<typeof HoursPaymentSchema>;
 export type Listing = Static<typeof ListingSchema>;

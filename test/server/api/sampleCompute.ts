@@ -18,6 +18,7 @@ export function sampleCompute(): ComputeSources {
     hourProof: unknown,
     rights: none,
     refunds: none,
+    payments: none,
     orders: none,
     bids: none,
     listings: none,

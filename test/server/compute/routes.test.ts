@@ -10,6 +10,7 @@ import type { Match } from "../../../server/schemas/compute/match.ts";
 import type { Series, SeriesDay, SeriesHour } from "../../../server/schemas/compute/series.ts";
 import type { NextPayment } from "../../../server/schemas/facilities.ts";
 import type { MonthlyReport } from "../../../server/schemas/reports.ts";
+import { sum } from "../../../server/protocol/bigints.ts";
 import { marketFundsOf } from "../../../server/readmodel/compute/funds.ts";
 import { viewsOf } from "../../../server/readmodel/views.ts";
 import type { Signer } from "../../contracts/capitalValues.ts";
@@ -145,6 +146,37 @@ describe("the compute market in the API", function () {
   });
 
   describe("an account", () => {
+    const readPayments = (account: Signer) => own<holdings.HoursPayment>(account, "payments");
+    const readOpenings = () =>
+      Promise.all(
+        [s.alice, s.bob, s.carol].map(async (account) => {
+          const paid = (await readPayments(account)).map(({ assets }) => BigInt(assets));
+          return (await s.asset.balanceOf(account)) - sum(paid);
+        }),
+      );
+    // Whatever a test does, the payments explain each change of the buyers' wallets.
+    let openings: bigint[];
+    beforeEach(async () => (openings = await readOpenings()));
+    afterEach(async () => expect(await readOpenings()).to.deep.equal(openings));
+
+    it("has a payment for a resale that was taken, and one for its premium", async () => {
+      const seriesId = await s.auction(s.alice, 4);
+      await s.market.connect(s.alice).list(seriesId, 2, 3n * USD);
+      await s.market.connect(s.bob).buyListed(1, 1, 3n * USD);
+      const [sale, earlier] = await readPayments(s.alice);
+      expect(sale).to.include({ kind: "Resold", assets: usd(96), heldAssets: usd(48), gpuCount: 1, untilAt: at(48) });
+      expect(await readPayments(s.bob)).to.containSubset([{ kind: "BoughtResale", assets: usd(-144) }]);
+      const url = `/v1/compute/accounts/${s.alice.address}/payments`;
+      expect((await api.list(`${url}?before=${sale!.eventId}`, s.alice))[0]).to.deep.equal(earlier);
+      expect(await readPayments(s.sponsor)).to.containSubset([{ kind: "BondPosted", assets: String(-BOND) }]);
+
+      await s.fix(0, 2n * USD);
+      await s.record([0, 24, 48]);
+      await s.market.settle(seriesId, 2);
+      await s.market.settlePremium(1);
+      expect((await readPayments(s.alice))[0]).to.include({ kind: "PremiumPaid", assets: usd(48) });
+    });
+
     it("has the rights that the contract says, after a split, a transfer, a batch and a resale", async () => {
       const seriesId = await s.issue();
       const rightId = await s.buy(s.alice, seriesId, 0, 10, 4);

@@ -4,6 +4,7 @@ import { BeforeQuerySchema, FacilityParamsSchema, pageOf as pageSchemaOf } from 
 import {
   AllocationSchema,
   HeldRightSchema,
+  HoursPaymentSchema,
   OwnBidSchema,
   PaidRefundSchema,
   StandingOrderSchema,
@@ -92,6 +93,14 @@ export function holdingRoutes(app: Api, sources: ComputeSources): void {
     subject: "paid refunds for GPU-hours",
     item: PaidRefundSchema,
     read: sources.refunds,
+    keyOf: byEvent,
+  });
+  add({
+    name: "payments",
+    operationId: "listAccountHoursPayments",
+    subject: "payments for GPU-hours: purchases, resales, orders, bids, refunds and bonds",
+    item: HoursPaymentSchema,
+    read: sources.payments,
     keyOf: byEvent,
   });
 }

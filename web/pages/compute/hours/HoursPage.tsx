@@ -10,6 +10,7 @@ import { InMarket } from "../../../parts/compute/formatter.tsx";
 import { AllocationsPart } from "./AllocationsPart.tsx";
 import { hoursWords } from "../../../parts/compute/hoursWords.ts";
 import { BidsPart, KeptPart, ListingsPart, OrdersPart, RefundsPart } from "./OwnLists.tsx";
+import { PaymentsPart } from "./PaymentsPart.tsx";
 import { RightsPart } from "./RightsPart.tsx";
 
 /** What the connected account has in the compute market. */
@@ -42,6 +43,7 @@ export default function HoursPage() {
           <OrdersPart address={account} />
           <BidsPart address={account} />
           <RefundsPart address={account} />
+          <PaymentsPart address={account} />
         </InMarket>
       )}
     </>
