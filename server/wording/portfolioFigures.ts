@@ -95,7 +95,7 @@ export const TAX_NOTES = {
     ja: "利息は購入時に支払った経過利息を差し引いた額のため、次回の分配日まではマイナスになることがあります。",
   },
   claimed: {
-    en: "Claimed cash is not counted again: interest and principal count on their payment date, for the holder of that day. After a recovery, the lost wallet's unclaimed interest counts for the new wallet. Its trades, repaid principal and claimed interest stay in its own records.",
-    ja: "受取額は重ねて計上しません。利息と元本は、分配日時点の保有者に計上されます。アカウントの復旧で引き継いだ未受取の利息は、新しいウォレットに計上されます。紛失したウォレットの売買、元本の償還、受取済みの利息は、元のウォレットの記録に残ります。",
+    en: "Claimed cash is not counted again: interest and principal count on their payment date, for the holder of that day. If the platform moves shares with their unclaimed interest, that interest counts for the new account. The earlier account keeps its trades, repaid principal and claimed interest in its own records.",
+    ja: "受取額は重ねて計上しません。利息と元本は、分配日時点の保有者に計上されます。プラットフォームが持分とともに移した未受取の利息は、移転先のアカウントに計上されます。移転前の売買、元本の償還、受取済みの利息は、移転元のアカウントの記録に残ります。",
   },
 };

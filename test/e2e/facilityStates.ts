@@ -62,7 +62,7 @@ const STATES: Record<string, State> = {
   cancelled: { changes: { facility: { state: "Refunding" } }, shows: /take their money back/, hides: /a year/ },
   unoffered: {
     changes: { orders: { items: [] } },
-    shows: /At the estimated value; none on offer/,
+    shows: /At the value before discounts; none on offer/,
     hides: /You invest/,
   },
   expired: {

@@ -36,7 +36,7 @@ export async function checkFirstPageStates(page: Page, address: string, look: (s
   });
   await show("many", copies, "Nothing is on offer now");
   expect([await offers.count(), asked.size]).to.deep.equal([5, 5]);
-  expect(await offers.first().innerText()).to.match(/No funded reserve[^]*Estimated value[^]*Place an order/);
+  expect(await offers.first().innerText()).to.match(/No funded reserve[^]*Value before discounts[^]*Place an order/);
   expect(await page.locator("#trouble").innerText()).to.match(/Infrastructure 50[^]*1,234\.00/);
   await page.getByRole("button", { name: "Show more" }).click();
   await offers.nth(9).waitFor();

@@ -8,9 +8,10 @@ import { TestStable__factory } from "../../types/factories/mocks/TestStable__fac
 import { payHeldLoan } from "../worlds/heldLoans.ts";
 import { act, numberOf } from "./borrowing.ts";
 import { axeFindings, lookAt } from "./looking.ts";
+import { tradeHref } from "../../web/parts/tranche/tradeHref.ts";
 import { addYen, changeAnswers, YEN } from "./portfolioStates.ts";
 import { theStage, type Newcomer, type Stage } from "./stage.ts";
-import { clipped, connect, settled } from "./visiting.ts";
+import { clipped, confirmAll, connect, settled } from "./visiting.ts";
 
 // Portfolio with a real loan, and in the states that the demo does not reach.
 
@@ -89,10 +90,46 @@ describe("the portfolio", function () {
   });
 
   it("names the price of each yield, as the facility's page does", async () => {
-    expect(await open()).to.contain("Yields are at the appraised value");
+    expect(await open()).to.contain("Each yield is at the value beside it");
     await page.goto(`/facilities/${stage.performing}`);
     const tranche = page.getByTestId("tranche-0").filter({ hasText: "Compounded" });
     expect(await tranche.innerText()).to.contain("At ask price");
+  });
+
+  it("has a history whose rows add up to the wallet's transfers and to the money to claim", async () => {
+    await open();
+    await page.getByText("Statements, tax files and history").click();
+    const table = page.getByRole("region", { name: "History" });
+    await table.getByText("Held money paid out").waitFor();
+    const heads = await table.locator("th").allInnerTexts();
+    const addUp = async (head: string) => {
+      const cells = await table.locator(`tbody td:nth-child(${heads.indexOf(head) + 1})`).allInnerTexts();
+      const figures = cells.filter((cell) => /\d/.test(cell));
+      return figures.reduce((total, cell) => total + numberOf(cell) * (/[−-]/.test(cell) ? -1 : 1), 0);
+    };
+    const { provider, world } = stage.job;
+    const coin = TestStable__factory.connect(world.deployment.addresses.asset, provider);
+    const got = await coin.queryFilter(coin.filters.Transfer(undefined, investor.account));
+    const paid = got.filter(({ args }) => BigInt(args.from) !== 0n).map(({ args }) => Number(args.value) / 1e6);
+    expect([await addUp("Cash")]).to.deep.equal(paid);
+    expect(await addUp("Added to claim")).to.be.closeTo(Number(real.wealth[0]!.claimableAssets) / 1e6, 0.02);
+    expect(await page.innerText("main")).to.not.contain("lost wallet");
+  });
+
+  it("has the value of a share that the order book has, and lists an open order until it is cancelled", async () => {
+    const value = /(\d\.\d{4}) a share/.exec(await open())![1]!;
+    await page.goto(tradeHref(stage.performing, 0, { form: "order" }));
+    const inBook = page.locator('#orders dt:text-is("Value of a share") + dd');
+    expect(numberOf(await inBook.innerText())).to.be.closeTo(Number(value), 0.00011);
+    await page.getByRole("textbox", { name: "Shares" }).fill("40");
+    await page.getByRole("textbox", { name: "Price per share" }).fill("0.93");
+    await act(page, "Place an order");
+    await open();
+    const order = page.getByRole("region", { name: /^Rackbond One/ }).locator("tbody tr");
+    expect(await order.innerText()).to.match(/Buy\s+0\.9300[^]+40\.00/);
+    await order.getByRole("button").click();
+    await confirmAll(page);
+    await page.getByRole("heading", { name: "Open orders" }).waitFor({ state: "detached" });
   });
 
   it("offers the payments of pledged shares only for their loan, and fits every screen in both languages and schemes", async () => {

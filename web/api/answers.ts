@@ -5,6 +5,7 @@ import type { PublicDeploymentSchema } from "../../server/protocol/deployment.ts
 import type { LeaseDraftSchema } from "../../server/protocol/leasing/drafts.ts";
 import type { AbsenceProofSchema, DeviceProofSchema } from "../../server/protocol/telemetry/proof.ts";
 import type { AccessSchema, OperationSchema, RoleSchema, StatementSchema } from "../../server/schemas/access.ts";
+import type { HistoryRowSchema } from "../../server/schemas/accountHistory.ts";
 import type {
   EpochDetailSchema,
   EpochSchema,
@@ -25,6 +26,7 @@ import type { CurvePointSchema, ForwardPointSchema, SpotPriceSchema } from "../.
 import type {
   AllocationSchema,
   HeldRightSchema,
+  HoursPaymentSchema,
   ListingSchema,
   OwnBidSchema,
   PaidRefundSchema,
@@ -130,6 +132,7 @@ export interface Answers {
   "/v1/access/operations": Page<Static<typeof OperationSchema>>;
   "/v1/access/roles": Page<Static<typeof RoleSchema>>;
   "/v1/accounts/:address/flows": Page<Static<typeof FlowSchema>>;
+  "/v1/accounts/:address/history": Page<Static<typeof HistoryRowSchema>>;
   "/v1/accounts/:address/permission": Static<typeof PermissionSchema>;
   "/v1/accounts/:address/portfolio": Static<typeof PortfolioSchema>;
   "/v1/accounts/:address/positions": Page<Static<typeof AccountPositionSchema>>;
@@ -142,6 +145,7 @@ export interface Answers {
   "/v1/compute/accounts/:address/allocations": Page<Static<typeof AllocationSchema>>;
   "/v1/compute/accounts/:address/bids": Page<Static<typeof OwnBidSchema>>;
   "/v1/compute/accounts/:address/orders": Page<Static<typeof StandingOrderSchema>>;
+  "/v1/compute/accounts/:address/payments": Page<Static<typeof HoursPaymentSchema>>;
   "/v1/compute/accounts/:address/refunds": Page<Static<typeof PaidRefundSchema>>;
   "/v1/compute/accounts/:address/rights": Page<Static<typeof HeldRightSchema>>;
   "/v1/compute/allocations/:allocationId": Static<typeof AllocationDetailSchema>;

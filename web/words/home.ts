@@ -22,7 +22,7 @@ export const homeWords = inBoth({
     atPrice: (price: string) => `at ${price} a share`,
     until: (date: string) => `until ${date}`,
     none: "None on offer",
-    estimated: (price: string) => `Estimated value ${price}`,
+    estimated: (price: string) => `Value before discounts ${price}`,
     outOfDate: "value out of date",
     buttons: { buy: "Buy", subscribe: "Subscribe", order: "Place an order" },
     terms:
@@ -84,7 +84,7 @@ export const homeWords = inBoth({
     atPrice: (price) => `単価${price}`,
     until: (date) => `${date}まで`,
     none: "売り注文なし",
-    estimated: (price) => `評価単価${price}`,
+    estimated: (price) => `掛目前の評価単価${price}`,
     outOfDate: "評価は更新待ち",
     buttons: { buy: "購入", subscribe: "申込", order: "指値注文" },
     terms:

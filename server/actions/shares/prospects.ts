@@ -29,7 +29,7 @@ export interface TrancheOutlook extends HoldingProspect {
   readonly maturityAt: string | null;
 }
 
-/** The yield is that at a share's value before safety discounts, so that a discount does not pass for income. */
+/** The yield and the equity's loss are those at the exit price, at which a portfolio values the shares. */
 export async function readTranche(api: PortalApi, address: string, classIndex: number): Promise<TrancheOutlook> {
   const read = <Answer>(part: string) => api.request<Answer>("GET", `v1/facilities/${address}${part}`);
   const [facility, value, calendar, outcomes] = await Promise.all([
@@ -38,9 +38,9 @@ export async function readTranche(api: PortalApi, address: string, classIndex: n
     read<{ items: CalendarDate[] }>("/calendar"),
     read<EquityOutcomes>("/outcomes"),
   ]);
-  const [of, { entryPriceWad, isUsable }] = [facility.classes[classIndex]!, value.classes[classIndex]!];
+  const [of, { exitPriceWad, isUsable }] = [facility.classes[classIndex]!, value.classes[classIndex]!];
   const isRaising = facility.state === "Raising";
-  const priceWad = isRaising ? WAD : isUsable ? BigInt(entryPriceWad ?? 0) : 0n;
+  const priceWad = isRaising ? WAD : isUsable ? BigInt(exitPriceWad ?? 0) : 0n;
   const returns = returnsOf({ facility, value, calendar: calendar.items }, of, outcomes, priceWad);
   const { Base: base, Default: stopped } = returns.results;
   const worstBps = returns.worst === undefined ? null : Math.round(returns.worst.lowest.rate * 10_000);

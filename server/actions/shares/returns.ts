@@ -1,5 +1,6 @@
 import { returnsOf } from "../../model/buying.ts";
 import { WORST_WORDS } from "../../model/call/worstWords.ts";
+import { BPS } from "../../protocol/units.ts";
 import type { Facility } from "../../schemas/api.ts";
 import type { CalendarDate } from "../../schemas/facilities.ts";
 import type { EquityOutcomes } from "../../schemas/outcomes.ts";
@@ -8,9 +9,13 @@ import { LOSS_WORDS } from "../../wording/lossWords.ts";
 import { RAISE_WORDS } from "../../wording/raiseWords.ts";
 import type { ActionContext, Effect, Plan } from "../action.ts";
 import { earlyExitWarnings } from "../earlyExit.ts";
-import { figureText, percent, time, type Text } from "../figures.ts";
+import { figureText, percent, price, time, type Text } from "../figures.ts";
 
-// Tells whoever buys or subscribes the yield and the loss at their price, and a subscriber the wait too.
+// Tells whoever buys or subscribes the yield and the loss at their price. A buyer also learns what the shares will
+// be valued at, and a subscriber the wait.
+
+/** A value that is at least so far below the price gets a sentence. */
+const FALL_BPS = 100n;
 
 const WORDS = {
   yield: { en: "Yield a year, compounded", ja: "年利回り（複利）" },
@@ -24,6 +29,15 @@ const WORDS = {
   today: {
     en: "Unless they name the deadline, the equity's figures assume that the raise ends today. Nothing is promised.",
     ja: "劣後持分の数値は、特に記載がなければ本日募集が終了する前提であり、保証されません。",
+  },
+  value: { en: "Value of a share in Portfolio", ja: "ポートフォリオでの評価単価" },
+  fall: (part: string) => ({
+    en: `Portfolio will show these shares ${part} below your price. It values shares after safety discounts.`,
+    ja: `ポートフォリオでは、この持分は購入価格より${part}低く表示されます。評価単価は掛目後の値です。`,
+  }),
+  drawn: {
+    en: "Once the money is drawn, Portfolio values these shares after safety discounts, which can be far below your price.",
+    ja: "資金の引出後、ポートフォリオではこの持分を掛目後の値で評価するため、購入価格を大きく下回ることがあります。",
   },
   askPortal: {
     en: "Add --api to see the deadline, the yield with this wait, and the loss.",
@@ -78,6 +92,15 @@ export async function withReturns({ api }: Pick<ActionContext, "api">, bought: B
       rows.push({ ...rowOf(isEquity ? LOSS_WORDS.Leaving : LOSS_WORDS.leavingOfOwed, -left.lossBps, 1), tone: "bad" });
   }
   if (waits && isEquity) warnings.push(WORDS.today);
+  if (bought.isSubscription === true && isEquity) warnings.push(WORDS.drawn);
+  if (!waits) {
+    const worth = value?.classes[bought.classIndex];
+    const exitWad = worth?.isUsable === true && worth.exitPriceWad !== null ? BigInt(worth.exitPriceWad) : undefined;
+    const symbol = facility?.assetSymbol ?? "";
+    rows.push({ label: WORDS.value, after: exitWad === undefined ? WORST_WORDS.unknown : price(exitWad, { symbol }) });
+    const fallBps = exitWad === undefined || bought.dirtyWad === 0n ? 0n : BPS - (exitWad * BPS) / bought.dirtyWad;
+    if (fallBps >= FALL_BPS) warnings.push(WORDS.fall(figureText(percent(fallBps, 1))));
+  }
   // No loss in one scenario must not read as no risk.
   if (stopped?.lossBps === 0) warnings.push(WORDS.canLose);
   const wait = { raiseUntilAt: facility?.raiseUntilAt ?? null, waitedYieldBps: returns?.waitedYieldBps ?? null };

@@ -7,7 +7,7 @@ import { yearOf, type Entry } from "../../readmodel/account/entries.ts";
 import type { Wealth } from "../../schemas/money.ts";
 import type { BookletTable } from "../../wording/papers/booklet.ts";
 import { INVOICE_WORDS } from "../../wording/papers/invoiceWords.ts";
-import { STATEMENT_WORDS } from "../../wording/papers/statementWords.ts";
+import { nameActivity, STATEMENT_WORDS } from "../../wording/papers/statementWords.ts";
 import { NET_VALUE_WORDS, taxNotesOf, taxSumsOf, UNKNOWN } from "../../wording/portfolioFigures.ts";
 import type { TaxBooks } from "../tables/taxFile.ts";
 
@@ -130,7 +130,7 @@ function entriesTable(entries: readonly Entry[], language: Language): BookletTab
     return [
       utcText(entry.at).replace(" UTC", ""),
       short(entry.token.symbol),
-      words.kinds[entry.kind],
+      nameActivity(entry, language),
       short(entry.coin.symbol),
       figure(entry.shares, entry.token),
       figure(entry.assets),

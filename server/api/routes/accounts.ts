@@ -1,4 +1,5 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
+import { HistoryQuerySchema, HistoryRowSchema } from "../../schemas/accountHistory.ts";
 import { FacilityParamsSchema, pageOf as pageSchemaOf } from "../../schemas/api.ts";
 import { HolderSchema, HoldersQuerySchema } from "../../schemas/facilities.ts";
 import {
@@ -102,7 +103,7 @@ export function accountRoutes(app: Api, sources: Sources, documents: Documents):
       schema: {
         operationId: "listFlows",
         summary: "Everything that changed an account's shares, oldest first, with cost and gain",
-        description: "Only classes. The files of `…/tax/{year}` have the markets and an older deployment's vaults too.",
+        description: "Only classes. `…/history` has the markets and an older deployment's vaults too.",
         tags: ["accounts"],
         params: AccountParamsSchema,
         querystring: FlowsQuerySchema,
@@ -121,6 +122,31 @@ export function accountRoutes(app: Api, sources: Sources, documents: Documents):
       return await pageOf(
         query.limit,
         (limit) => sources.flows(address, { limit, after: query.after }, filter),
+        ({ key }) => key,
+      );
+    },
+  );
+
+  app.get(
+    "/v1/accounts/:address/history",
+    {
+      config: { isPrivate: true },
+      schema: {
+        operationId: "listAccountHistory",
+        summary: "All that an account did in classes and markets, oldest first; only for itself and auditors",
+        tags: ["accounts"],
+        params: AccountParamsSchema,
+        querystring: HistoryQuerySchema,
+        response: answers({ 200: pageSchemaOf(HistoryRowSchema) }, 401, 403),
+      },
+    },
+    async (request) => {
+      const { params, query } = request;
+      const address = addressOf(params.address, "address");
+      demandViewer(request, { accounts: [address] });
+      return await pageOf(
+        query.limit,
+        (limit) => sources.accountHistory(address, { limit, after: query.after }, query.method),
         ({ key }) => key,
       );
     },

@@ -15,6 +15,7 @@ export type CoinSources = Pick<Sources, "token" | "facility" | "lease" | "deploy
 /** Where an item itself names the token of its amounts. */
 interface Named {
   readonly asset?: string;
+  readonly shareDecimalCount?: number;
   readonly marketId?: string;
   readonly order?: { readonly asset: string };
   readonly terms?: { readonly asset: string };
@@ -61,7 +62,9 @@ export function coinsOf(sources: CoinSources, request: FastifyRequest): (item: u
   };
 
   return (item) => {
-    const { asset, marketId, order, terms, params: market } = item as Named;
+    const { asset, shareDecimalCount, marketId, order, terms, params: market } = item as Named;
+    if (asset !== undefined && shareDecimalCount !== undefined)
+      return once(asset, () => ({ asset })).then((coin) => coin && { ...coin, shareDecimalCount });
     const named = asset ?? order?.asset ?? terms?.asset;
     if (named !== undefined) return once(named, () => ({ asset: named }));
     if (market !== undefined)

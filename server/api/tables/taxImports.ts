@@ -52,6 +52,8 @@ function movementsOf(entry: Entry, symbolOf: (shareToken: string) => string): Mo
     case "Received":
     case "Sent":
       return one(quantityUnits, token, "in", "out");
+    case "Carried":
+      return one(entry.accruedAssets, coin, "in", "out");
     case "Loss":
       return one(quantityUnits, token, "in", "lost");
     case "Lent":

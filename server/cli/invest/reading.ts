@@ -184,6 +184,9 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
         ),
         ...(isCallablePurchase(facility) ? [await worstLine(api, facility, quotes.at(-1)?.dirtyWad)] : []),
         "Yields are compounded, so they can exceed the coupon.",
+        ...(quotes.some((quote) => quote?.basis === "mark")
+          ? ["A mark is the value before safety discounts. A portfolio counts shares after them."]
+          : []),
         ...(state === "Raising"
           ? [waitText(facility.raiseUntilAt).en, "A range's first yield includes that wait; other yields leave it out."]
           : []),

@@ -1,27 +1,11 @@
 import type { UnknownCost } from "../../model/basis.ts";
 import { sum } from "../../protocol/bigints.ts";
-import type { Flow, FlowKind } from "../../schemas/money.ts";
+import type { HistoryRow } from "../../schemas/accountHistory.ts";
+import type { Flow } from "../../schemas/money.ts";
 import type { TokenFacts } from "../tokens.ts";
 import type { Ledger } from "./flows.ts";
 
 // One form for everything that an account did with its money: in classes, in the vault and in lending markets.
-
-/** The kinds of entries in a lending market. The section on tax files of docs/reference/methods.md explains them. */
-export type LoanKind =
-  | "Lent"
-  | "Withdrawn"
-  | "Collected"
-  | "WrittenOff"
-  | "Held"
-  | "PaidOut"
-  | "TakenBack"
-  | "Repaid"
-  | "Unpaid"
-  | "PassedOn"
-  | "Inherited"
-  // Only on a deployment of 0.10.0 or earlier:
-  | "Borrowed"
-  | "Liquidated";
 
 /** An event of an account. Amounts are positive to the account and negative from it. */
 export interface Entry extends UnknownCost {
@@ -29,8 +13,8 @@ export interface Entry extends UnknownCost {
   readonly key: string;
   readonly at: bigint;
   readonly transactionHash: string;
-  readonly product: "Class" | "Vault" | "Market";
-  readonly kind: FlowKind | LoanKind;
+  readonly product: HistoryRow["product"];
+  readonly kind: HistoryRow["kind"];
   /** The settlement token. */
   readonly asset: string;
   readonly coin: TokenFacts;
@@ -66,19 +50,19 @@ export const NO_FIGURES = {
 } as const;
 
 /** The flows of a class as entries. */
-export function classEntries({ flows, asset, principals }: Ledger): Entry[] {
-  return flows.map((flow: Flow) => ({
+export function classEntries({ flows, carried, asset, principals }: Ledger): Entry[] {
+  return [...flows, ...carried].map((flow: Flow) => ({
     key: flow.key,
     at: BigInt(flow.at),
     transactionHash: flow.transactionHash,
     product: "Class",
-    kind: flow.kind,
+    kind: carried.includes(flow) ? "Carried" : flow.kind,
     asset: flow.asset,
     coin: asset,
     token: { symbol: flow.symbol, decimalCount: asset.decimalCount },
     shareToken: flow.token,
     shares: BigInt(flow.shares),
-    quantityUnits: principals.get(flow.key)!,
+    quantityUnits: principals.get(flow.key) ?? 0n,
     assets: BigInt(flow.assets),
     accruedAssets: BigInt(flow.accruedAssets),
     incomeAssets: BigInt(flow.incomeAssets),

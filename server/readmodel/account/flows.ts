@@ -17,6 +17,7 @@ import {
   type Effect,
   type Holding,
 } from "../../model/holding.ts";
+import { sum } from "../../protocol/bigints.ts";
 import type { BasisMethod, Flow, FlowKind } from "../../schemas/money.ts";
 import type { Addresses } from "../../protocol/deployment.ts";
 import type { View } from "../../chain/events.ts";
@@ -35,6 +36,8 @@ export interface Ledger {
   readonly principals: ReadonlyMap<string, bigint>;
   /** The flows of interest since the last claim. */
   readonly unclaimed: readonly Flow[];
+  /** Unclaimed principal that came with a recovery, or left with one. The earlier wallet keeps its flows. */
+  readonly carried: readonly Flow[];
 }
 
 export interface LedgerOptions {
@@ -71,6 +74,7 @@ export async function ledgerOf(
   // to the successor too, and keeps its date so that it stays in its tax year.
   const inherited = new Map<ShareEvent, Basis>();
   const interest = new Map<ShareEvent, Flow[]>();
+  const cameAlong = new Map<ShareEvent, bigint>();
   for (const recovery of events.filter(isRecovery)) {
     const { lost } = recovery.args;
     if (lost === account) continue;
@@ -83,10 +87,12 @@ export async function ledgerOf(
       recovery,
       earlier.unclaimed.map((flow) => ({ ...flow, counterparty: lost })),
     );
+    cameAlong.set(recovery, sumUnclaimed([...earlier.flows, ...earlier.carried]) - sumUnclaimed(earlier.unclaimed));
   }
   const principals = new Map<string, bigint>();
   const flows = new Set<Flow>();
   let unclaimed: Flow[] = [];
+  const carried: Flow[] = [];
   const book = (flow: Flow, principal: bigint) => {
     flows.add(flow);
     principals.set(flow.key, principal);
@@ -101,6 +107,12 @@ export async function ledgerOf(
     for (const flow of interest.get(event) ?? []) {
       book({ ...flow, key: freeKey(flow.key, principals) }, 0n);
       inheritInterest(holding, BigInt(flow.incomeAssets));
+    }
+    if (isRecovery(event)) {
+      const { lost } = event.args;
+      const accruedAssets = cameAlong.get(event) ?? -sumUnclaimed([...flows, ...carried]);
+      const part = { kind: "Principal", accruedAssets, counterparty: lost === account ? undefined : lost } as const;
+      if (accruedAssets !== 0n) carried.push(flowOf(held, asset, holding, event, part, 0));
     }
     const before = outstandingOf(holding);
     const whole = transactions.get(event.transactionHash) ?? [];
@@ -117,7 +129,14 @@ export async function ledgerOf(
     // A market pays out only the income of the pledged shares.
     if (event.name === "Claimed" || (event.name === "TakeIncome" && holding.heldShares === 0n)) unclaimed = [];
   }
-  return { held, asset, holding, flows: [...flows], principals, unclaimed };
+  return { held, asset, holding, flows: [...flows], principals, unclaimed, carried };
+}
+
+/** What these flows have added to claim, less what they have claimed. */
+function sumUnclaimed(flows: readonly Flow[]): bigint {
+  return sum(
+    flows.map(({ kind, assets, accruedAssets }) => BigInt(accruedAssets) - BigInt(kind === "Claimed" ? assets : 0)),
+  );
 }
 
 function isRecovery(event: ShareEvent): event is ShareEventOf<"Recovered" | "Recover"> {

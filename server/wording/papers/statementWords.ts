@@ -36,6 +36,7 @@ const ENGLISH = {
   accrued: "Added to claim",
   income: "Of which interest",
   gain: "Gain",
+  carriedInterest: "Unclaimed interest, moved with the shares",
   kinds: {
     Subscribed: "Subscribed",
     Refunded: "Refunded",
@@ -50,6 +51,7 @@ const ENGLISH = {
     Principal: "Principal",
     Loss: "Loss",
     Claimed: "Claimed",
+    Carried: "Unclaimed principal, moved with the shares",
     Lent: "Lent",
     Withdrawn: "Withdrawn",
     Collected: "Collected in a wind-up",
@@ -107,6 +109,7 @@ export const STATEMENT_WORDS: Record<"en" | "ja", typeof ENGLISH> = {
     accrued: "受取可能額への加算",
     income: "うち利息",
     gain: "損益",
+    carriedInterest: "持分とともに移転した未受取の利息",
     kinds: {
       Subscribed: "申込",
       Refunded: "返金",
@@ -121,6 +124,7 @@ export const STATEMENT_WORDS: Record<"en" | "ja", typeof ENGLISH> = {
       Principal: "元本",
       Loss: "損失",
       Claimed: "受取",
+      Carried: "持分とともに移転した未受取の元本",
       Lent: "貸出",
       Withdrawn: "引出",
       Collected: "終了手続での回収",
@@ -137,3 +141,12 @@ export const STATEMENT_WORDS: Record<"en" | "ja", typeof ENGLISH> = {
     },
   },
 };
+
+/** What a row of a history is. Interest with a counterparty was earned by the account that had the shares before. */
+export function nameActivity(
+  { kind, counterparty }: { readonly kind: keyof typeof ENGLISH.kinds; readonly counterparty: string | null },
+  language: keyof typeof STATEMENT_WORDS,
+): string {
+  const words = STATEMENT_WORDS[language];
+  return kind === "Interest" && counterparty !== null ? words.carriedInterest : words.kinds[kind];
+}

@@ -20,7 +20,9 @@ const run = (scenario: string, lostAssets: number, equityAssets: number) => {
 };
 const SIZE = { totalShares: "1000", targetAssets: "1000", owedAssets: "1000" };
 const CLASSES = ["Senior", "Residual"].map((kind, classIndex) => ({ kind, classIndex, ...SIZE }));
-const WORTH = CLASSES.map((one) => ({ ...one, accruedAssets: "0", entryPriceWad: String(WAD), isUsable: true }));
+const AT_PAR = { entryPriceWad: String(WAD), exitPriceWad: String(WAD) };
+const WORTH = CLASSES.map((one) => ({ ...one, ...AT_PAR, accruedAssets: "0", isUsable: true }));
+const DISCOUNTED = { classes: WORTH.map((one) => ({ ...one, exitPriceWad: String((WAD * 8n) / 10n) })) };
 const PORTAL: Record<string, object> = {
   facility: { state: "Performing", classes: CLASSES, assetSymbol: "USD", assetDecimalCount: 0, raiseUntilAt: "0" },
   value: { asOfAt: String(NOW), classes: WORTH.map((one) => ({ ...one, scheduledYieldBps: 1_100 })) },
@@ -72,6 +74,8 @@ const KNOWN = {
   callable: /No payoff yields less|In the worst payoff/,
   unknown: /yield to worst is not known/,
   ask: /Add --api/,
+  fall: /Portfolio will show these shares (?:16\.[67]|20\.0) % below your price/,
+  drawn: /Once the money is drawn/,
 };
 const told = ({ effects, warnings = [] }: Plan, label = /./) => [
   ...effects
@@ -87,14 +91,14 @@ describe("the yield and the loss that a preview names", () => {
   describe("for a buyer", () => {
     const check = casesOf({}, async (chain) => {
       const bought = { facility: "facility", classIndex: 0, dirtyWad: WAD, ...(chain.answers["bought"] as object) };
-      return told(await withReturns(withPortal(chain), bought, PLAN));
+      return told(await withReturns(withPortal(chain), bought, PLAN), /^(?!Value)/);
     });
     const [SENIOR, equity] = ["10.00 %, -60.0 %!", { bought: { classIndex: 1 } }];
     check("are those of the senior tranche", {}, SENIOR);
     check(
       "are those of the equity at the buyer's price",
       { bought: { classIndex: 1, dirtyWad: (WAD * 12n) / 10n } },
-      "0.0 %, -75.0 %!",
+      "0.0 %, -75.0 %!, fall",
     );
     check("do not let no loss read as no risk", { portal: { outcomes: losing(0) } }, "10.00 %, 0.0 %, risk");
     check("are unknown, and not zero, without the scenarios", { portal: { outcomes: null } }, "10.00 %, not known!");
@@ -125,6 +129,26 @@ describe("the yield and the loss that a preview names", () => {
     );
     check("name that loss for the equity", { ...equity, portal: { pool: { earlyExit } } }, /-50\.0 %!, exit$/);
     check("say so if the exit cannot be checked", { portal: { pool: null } }, /unchecked$/);
+    check(
+      "tell a subscriber of the equity that its value can fall with the draws",
+      { ...raising, bought: { classIndex: 1, isSubscription: true } },
+      /drawn$/,
+    );
+  });
+
+  describe("beside the value that Portfolio will show", () => {
+    const check = casesOf({}, async (chain) => {
+      const bought = { facility: "facility", classIndex: 1, dirtyWad: WAD };
+      return told(await withReturns(withPortal(chain), bought, PLAN), /^Value/);
+    });
+    check("have no warning at that value", {}, "1.0000 USD");
+    check(
+      "announce the fall to the value after safety discounts",
+      { portal: { value: DISCOUNTED } },
+      "0.8000 USD, fall",
+    );
+    const unusable = { classes: WORTH.map((one) => ({ ...one, isUsable: false })) };
+    check("name no value that is not usable", { portal: { value: unusable } }, "not known");
   });
 
   describe("for the equity of a purchase that can be called", () => {
@@ -190,6 +214,11 @@ describe("the yield and the loss that a preview names", () => {
       });
     const check = checkOf((api) => readTranche(api, "facility", 0));
     check("are those at its value", {}, "1000, 6000");
+    checkOf((api) => readTranche(api, "facility", 1))(
+      "are those at the value after safety discounts, which stands beside them",
+      { portal: { value: DISCOUNTED } },
+      "5000, 6250",
+    );
     check(
       "have no yield without a usable price",
       { portal: { value: { classes: [{ ...WORTH[0], isUsable: false }] } } },

@@ -435,6 +435,7 @@ export function sampleMoney(): Omit<MoneySources, "reportFacts"> {
         wealth: [],
       }),
     flows: () => Promise.resolve([flow]),
+    accountHistory: () => Promise.resolve([]),
     taxYear: (account, year, method) => Promise.resolve({ account, year, method, totals: [] }),
     taxBooks: (account, year, method) =>
       Promise.resolve({

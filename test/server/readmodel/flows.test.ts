@@ -394,6 +394,29 @@ describe("flows out of events", () => {
           });
         expect(await Promise.all([first, second, third].map(earned))).to.deep.equal([10n, 2n, 24n]);
       });
+
+      it("have rows for all the money that comes along, so that they add up to what is claimed", async () => {
+        const [first, second] = [account(94), account(95)];
+        const emitted = (name: string, args: Record<string, string>): TestEvent => ["classToken", at.token, name, args];
+        const perShare = { interestPerShareRay: String(RAY / 20n), principalPerShareRay: String((RAY * 6n) / 10n) };
+        await addEvents(moved(ZeroAddress, first, "1000"));
+        await addEvents(emitted("Accrued", { interestAssets: "0", principalAssets: "0", ...perShare }));
+        await addEvents(moved(first, second, "1000"), emitted("Recovered", { lost: first, to: second }));
+        await addEvents(emitted("Claimed", { holder: second, to: second, assets: "120" }));
+        const rowsOf = async (holder: string) =>
+          (await model.taxBooks(holder, 1970, "fifo")).entries.map((row) => [row.kind, row.assets, row.accruedAssets]);
+        expect(await rowsOf(second)).to.deep.equal([
+          ["Interest", 0n, 20n],
+          ["Received", 0n, 0n],
+          ["Carried", 0n, 100n],
+          ["Claimed", 120n, 0n],
+        ]);
+        expect((await rowsOf(first)).slice(1)).to.deep.equal([
+          ["Principal", 0n, 100n],
+          ["Sent", 0n, 0n],
+          ["Carried", 0n, -100n],
+        ]);
+      });
     });
 
     it("never merge two classes that have one symbol", async () => {

@@ -146,13 +146,19 @@ describe("loans and deposits over a market's life", function () {
     const { markets, classToken } = anyone();
     for (const wallet of [borrower, small, saver]) {
       const entries = await readEntries(wallet);
-      const opening = (await classToken(market.params.loanToken).balanceOf(wallet)) - total(entries, "assets");
+      const history = await program.sources.accountHistory(wallet.address, { limit: 1000 }, "fifo");
+      const addUp = (field: "assets" | "accruedAssets" | "heldAssets") => sum(history.map((row) => BigInt(row[field])));
+      expect(addUp("assets")).to.equal(total(entries, "assets"));
+      const opening = (await classToken(market.params.loanToken).balanceOf(wallet)) - addUp("assets");
       expect(opening).to.equal(openings.get(wallet.address) ?? opening);
       openings.set(wallet.address, opening);
       const rows = entries.filter(({ product }) => product === "Market");
       const paid = rows.filter(({ kind }) => kind === "PaidOut");
       const { assets } = await markets.heldLoan(market.id, wallet);
-      expect(total(rows, "accruedAssets") - total(paid, "assets")).to.equal(assets);
+      expect([total(rows, "accruedAssets") - total(paid, "assets"), addUp("heldAssets")]).to.deep.equal([
+        assets,
+        assets,
+      ]);
     }
     const { items } = await getJson<Page<Reserve>>(program, "/v1/reserves");
     const { bookedAssets, balanceAssets } = items.find(({ kind }) => kind === "markets")!;

@@ -10,7 +10,7 @@ import { GpuMap } from "../../gpus/GpuMap.tsx";
 import { useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { OrdersPart } from "./trade/OrdersPart.tsx";
-import { OwnOrders } from "./trade/OwnOrders.tsx";
+import { OwnOrders } from "../../parts/tranche/trade/OwnOrders.tsx";
 import { BuyPanel } from "./actions/BuyPanel.tsx";
 import { OwnShares } from "./actions/OwnShares.tsx";
 import { CallPricesPart } from "./CallPricesPart.tsx";

@@ -69,7 +69,9 @@ function Terms({ facts, row, title }: { facts: Facts; row: Tranche; title: strin
   const isRaising = facility.state === "Raising";
   const verb = words.buttons[isRaising ? "subscribe" : availableAssets > 0n || isBookFailed ? "buy" : "order"];
   const price =
-    quote && (quote.basis === "mark" ? words.estimated : words.atPrice)(priceText(quote.cleanWad, language));
+    quote?.basis === "mark"
+      ? words.estimated(priceText(quote.dirtyWad, language))
+      : quote && words.atPrice(priceText(quote.cleanWad, language));
   const money = { decimalCount: facility.assetDecimalCount, unit: facility.assetSymbol };
   const digitCount = availableAssets < 100n * 10n ** BigInt(money.decimalCount) ? 2 : 0;
   const button = { variant: "default", "aria-label": `${verb} · ${title}`, children: verb };

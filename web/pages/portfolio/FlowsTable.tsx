@@ -1,4 +1,6 @@
-import type { BasisMethod, Flow, Portfolio } from "../../../server/schemas/money.ts";
+import type { HistoryRow } from "../../../server/schemas/accountHistory.ts";
+import type { BasisMethod } from "../../../server/schemas/money.ts";
+import { nameActivity } from "../../../server/wording/papers/statementWords.ts";
 import { useList } from "../../api/api.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { ListTable, type Column } from "../../components/DataTable.tsx";
@@ -7,41 +9,31 @@ import { amountText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { portfolioWords } from "./portfolioWords.ts";
 
-interface FlowsProps {
-  account: string;
-  method: BasisMethod;
-  portfolio: Portfolio;
-}
-
-/** The history of the account's shares. */
-export function FlowsTable({ account, method, portfolio }: FlowsProps) {
+/** The history of the account's shares, deposits and loans. */
+export function FlowsTable({ account, method }: { account: string; method: BasisMethod }) {
   const words = useWords(portfolioWords);
   const { language } = useLanguage();
-  const asked = { params: { address: account }, query: { method } };
-  const flows = useList("/v1/accounts/:address/flows", "after", asked);
-  const decimalsOf = ({ asset }: Flow) => portfolio.totals.find((one) => one.asset === asset)?.assetDecimalCount ?? 0;
-  const money = (flow: Flow, assets: string) =>
-    assets === "0" ? null : <Amount assets={assets} decimalCount={decimalsOf(flow)} unit={flow.assetSymbol} />;
-  const shares = (flow: Flow, count: string) => (count === "0" ? null : amountText(count, decimalsOf(flow), language));
-  const columns: Column<Flow>[] = [
+  const history = useList("/v1/accounts/:address/history", "after", {
+    params: { address: account },
+    query: { method },
+  });
+  const money = (row: HistoryRow, assets: string) =>
+    assets === "0" ? null : <Amount assets={assets} decimalCount={row.assetDecimalCount} unit={row.assetSymbol} />;
+  const shares = (row: HistoryRow, count: string | null) => count && amountText(count, row.shareDecimalCount, language);
+  const hasHeldMoney = history.data?.some(({ heldAssets }) => heldAssets !== "0") === true;
+  const figure = (title: string, cell: Column<HistoryRow>["cell"]) => ({ key: title, title, isFigure: true, cell });
+  const columns: Column<HistoryRow>[] = [
     { title: words.at, cell: ({ at }) => <When at={at} /> },
-    { title: words.kind, cell: ({ kind }) => words.kinds[kind] },
+    { title: words.kind, wraps: true, cell: (row) => nameActivity(row, language) },
     { title: words.holding, cell: ({ symbol }) => symbol },
-    { title: words.shares, isFigure: true, cell: (flow) => shares(flow, flow.shares) },
-    { title: words.assets, isFigure: true, cell: (flow) => money(flow, flow.assets) },
-    { title: words.accrued, isFigure: true, cell: (flow) => money(flow, flow.accruedAssets) },
-    { title: words.income, isFigure: true, cell: (flow) => money(flow, flow.incomeAssets) },
-    {
-      title: words.cost,
-      isFigure: true,
-      cell: (flow) => (flow.unknownCostShares === undefined ? money(flow, flow.basisAssets) : words.unknown),
-    },
-    {
-      title: words.gain,
-      isFigure: true,
-      cell: (flow) => (flow.uncertainGainAssets === undefined ? money(flow, flow.gainAssets) : words.unknown),
-    },
-    { title: words.held, isFigure: true, cell: (flow) => amountText(flow.heldShares, decimalsOf(flow), language) },
+    figure(words.shares, (row) => shares(row, row.shares === "0" ? null : row.shares)),
+    figure(words.assets, (row) => money(row, row.assets)),
+    figure(words.accrued, (row) => money(row, row.accruedAssets)),
+    ...(hasHeldMoney ? [figure(words.heldChange, (row) => money(row, row.heldAssets))] : []),
+    figure(words.income, (row) => money(row, row.incomeAssets)),
+    figure(words.cost, (row) => (row.unknownCostShares === undefined ? money(row, row.basisAssets) : words.unknown)),
+    figure(words.gain, (row) => (row.uncertainGainAssets === undefined ? money(row, row.gainAssets) : words.unknown)),
+    figure(words.held, (row) => shares(row, row.heldShares)),
   ];
-  return <ListTable of={flows} caption={words.history} columns={columns} rowKey={({ key }) => key} />;
+  return <ListTable of={history} caption={words.history} columns={columns} rowKey={({ key }) => key} />;
 }

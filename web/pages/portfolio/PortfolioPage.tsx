@@ -19,6 +19,7 @@ import { Attention } from "./Attention.tsx";
 import { ComingSection } from "./ComingSection.tsx";
 import { selectToken } from "./figures.ts";
 import { listTranches, type Books } from "./holdings.ts";
+import { OpenOrders } from "./OpenOrders.tsx";
 import { portfolioWords } from "./portfolioWords.ts";
 import { NoPositions, PositionsTable } from "./PositionsTable.tsx";
 import { TaxSection } from "./TaxSection.tsx";
@@ -96,6 +97,7 @@ function Own({ account }: { account: string }) {
             return (
               <>
                 {cash}
+                <OpenOrders account={account} />
                 <div className="card">
                   <NoPositions />
                 </div>
@@ -110,6 +112,7 @@ function Own({ account }: { account: string }) {
                 <InToken key={one.asset} all={books} of={one} />
               ))}
               {cash}
+              <OpenOrders account={account} />
               <Fold title={papers} isSection>
                 <TaxSection portfolio={portfolio} method={method} onMethod={setMethod} />
               </Fold>

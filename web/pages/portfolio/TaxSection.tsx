@@ -25,7 +25,7 @@ interface TaxProps {
   onMethod: (method: BasisMethod) => void;
 }
 
-/** A year's statement and tax files with its totals, the links to monthly reports, and the history of the shares. */
+/** A year's statement and tax files with its totals, the links to monthly reports, and the history. */
 export function TaxSection({ portfolio, method, onMethod }: TaxProps) {
   const words = useWords(portfolioWords);
   const { language } = useLanguage();
@@ -79,12 +79,9 @@ export function TaxSection({ portfolio, method, onMethod }: TaxProps) {
           </div>
         )}
       </div>
-      {positions.length > 0 && (
-        <>
-          <h2>{words.history}</h2>
-          <FlowsTable account={account} method={method} portfolio={portfolio} />
-        </>
-      )}
+      <h2>{words.history}</h2>
+      <Hint>{words.historyLead}</Hint>
+      <FlowsTable account={account} method={method} />
     </>
   );
 }

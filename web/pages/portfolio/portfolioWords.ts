@@ -14,7 +14,7 @@ export const portfolioWords = withLabels({
     amountsIn: (symbol: string) => `Amounts in ${symbol}`,
     owned: "What you own and owe",
     ownedLead:
-      "Yields are at the appraised value, not the ask price, if all rent is paid. Losses are those if each facility's largest lessee defaults today. A senior tranche loses its unpaid debt, so its loss is a part of what you are owed, not of its value.",
+      "Shares are valued after safety discounts. Each yield is at the value beside it, if all rent is paid, so a discount raises it. Losses are those if each facility's largest lessee defaults today. A senior tranche loses its unpaid debt, so its loss is a part of what you are owed, not of its value.",
     positionsIn: (symbol: string) => `Holdings and debts in ${symbol}`,
     noPositions: "You have no shares",
     noPositionsHint: "Subscribe to a facility that is raising money, or buy shares from another holder.",
@@ -75,7 +75,7 @@ export const portfolioWords = withLabels({
     debtRisk: "Debt makes a loss larger. You can lose all that you invested or lent.",
     accruedNote: "Values include accrued interest. What you paid of it to sellers is deducted from your earnings.",
     papers: "Statements, tax files and history",
-    papersHint: "Yearly statement, four tax formats, history of your shares, monthly reports",
+    papersHint: "Yearly statement, four tax formats, history, monthly reports",
     year: "Year (UTC)",
     file: "File",
     statementFile: "Statement (PDF)",
@@ -85,6 +85,9 @@ export const portfolioWords = withLabels({
     noTax: "There is nothing taxable in this year",
     reports: "Monthly reports",
     held: "Shares afterwards",
+    heldChange: "Held by a market",
+    historyLead:
+      "Your shares, deposits and loans against shares. Rent, GPU-hours and loans on hardware are on their own pages.",
   },
   ja: {
     ...STATEMENT_WORDS.ja,
@@ -96,7 +99,7 @@ export const portfolioWords = withLabels({
     amountsIn: (symbol) => `金額は${symbol}建て`,
     owned: "資産と債務",
     ownedLead:
-      "利回りは、売り気配ではなく本日の評価額を基準とし、賃料を全額回収した場合の値です。損失は、各案件の最大リース先が本日不履行となった場合の試算です。優先トランシェの損失は回収できない債権額で、損失率は評価額ではなく債権額に対する割合です。",
+      "持分の評価額は掛目後の値です。利回りは同じ行の評価額を基準とし、賃料を全額回収した場合の値のため、評価額が低いほど高くなります。損失は、各案件の最大リース先が本日不履行となった場合の試算です。優先トランシェの損失は回収できない債権額で、損失率は評価額ではなく債権額に対する割合です。",
     positionsIn: (symbol) => `${symbol}建ての資産と債務`,
     noPositions: "保有する持分はありません",
     noPositionsHint: "募集中の案件に申し込むか、他の保有者から購入してください。",
@@ -157,7 +160,7 @@ export const portfolioWords = withLabels({
     debtRisk: "借入があると損失は拡大します。投資額と貸出額の全額を失うおそれがあります。",
     accruedNote: "評価額は経過利息を含み、損益は購入時に支払った経過利息を差し引いた額です。",
     papers: "取引明細、税務データ、履歴",
-    papersHint: "年間取引明細、4形式の税務データ、持分の履歴、月次報告書",
+    papersHint: "年間取引明細、4形式の税務データ、履歴、月次報告書",
     year: "年（UTC）",
     file: "ファイル",
     statementFile: "年間取引明細（PDF）",
@@ -167,5 +170,8 @@ export const portfolioWords = withLabels({
     noTax: "この年の課税対象はありません",
     reports: "月次報告書",
     held: "取引後の口数",
+    heldChange: "留保中の借入金",
+    historyLead:
+      "持分、貸出、持分を担保とする借入の履歴です。賃料、GPU時間、ハードウェアを担保とする借入は、それぞれのページにあります。",
   },
 });

@@ -100,7 +100,9 @@ export function BuyForm({ facts, of, input, tranche }: TrancheProps & { input: A
             )}
           </>
         ) : (
-          <Fact label={(isOffered && quote?.basis !== "mark") || isRaising ? words.price : words.value}>{price}</Fact>
+          <Fact label={quote?.basis === "mark" ? words.value : words.price}>
+            {quote?.basis === "mark" ? priceText(quote.dirtyWad, language) : price}
+          </Fact>
         )}
       </dl>
       {isRaising && <p>{RAISE_WORDS.waiting(deadlineText(facility.raiseUntilAt, language))[language]}</p>}

@@ -7,7 +7,7 @@ import type { AmountInput } from "../../../components/AmountField.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { dealWords } from "../../../words/deal.ts";
 import { OrderForm } from "../trade/OrderForm.tsx";
-import { tradeWords } from "../trade/tradeWords.ts";
+import { tradeWords } from "../../../parts/tranche/trade/tradeWords.ts";
 import { trancheName } from "../../../parts/tranche/trancheTexts.ts";
 import { useTranche, type TrancheProps } from "../../../parts/tranche/useTranche.ts";
 import { BuyForm } from "./BuyForm.tsx";

@@ -33,7 +33,7 @@ export const offerWords = inBoth({
     next: "paid next",
     rest: "Gets the rest, loses first",
     raised: (part: string) => `${part} raised`,
-    estimated: "At the estimated value; none on offer",
+    estimated: "At the value before discounts; none on offer",
     without: {
       ownStake: "The borrower's own stake. It is not offered to investors.",
       repaid: "Repaid in full.",
@@ -104,7 +104,7 @@ export const offerWords = inBoth({
     next: "次に受取",
     rest: "先に損失負担",
     raised: (part) => `申込率${part}`,
-    estimated: "評価額で試算（売り注文なし）",
+    estimated: "掛目前の評価額で試算（売り注文なし）",
     without: {
       ownStake: "借り手の自己資金です。投資家には販売されません。",
       repaid: "全額償還済みです。",

@@ -1,7 +1,6 @@
 import { Stack, Table, Text } from "@mantine/core";
 import { useEffect } from "react";
 import { bookOf, priceWad } from "../../../../server/model/book.ts";
-import { buyingQuote } from "../../../../server/model/buying.ts";
 import { maxAccruedWadOf, offerOf, type SignedOffer } from "../../../../server/model/offers.ts";
 import { classPlanOf, quoteOfClean } from "../../../../server/model/quote.ts";
 import { useList } from "../../../api/api.tsx";
@@ -14,7 +13,7 @@ import { useWords } from "../../../language.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { partsWords } from "../../../words/parts.ts";
 import { useTranche, type TrancheProps } from "../../../parts/tranche/useTranche.ts";
-import { useTradeFormatter } from "./tradeFormatter.tsx";
+import { useTradeFormatter } from "../../../parts/tranche/trade/tradeFormatter.tsx";
 
 /** How many orders each side of the book shows, and how many are read. */
 const DEPTH = 12;
@@ -34,7 +33,9 @@ export function BookTables({ facts, of }: TrancheProps) {
     if (isShort && hasMore && !isLoadingMore && problem === undefined) more();
   }, [isShort, hasMore, isLoadingMore, more, problem]);
   const { bids, asks } = bookOf((orders.data ?? []).toReversed().map(offerOf));
-  const worth = buyingQuote(facts, of, []);
+  const worth = facts.value.classes[of.classIndex]!;
+  const showValue = (wad: string | null) =>
+    facts.value.computedAt === null || wad === null ? "—" : price(BigInt(wad));
   return (
     <Answered of={orders} isEmpty={() => false}>
       {() => (
@@ -45,8 +46,11 @@ export function BookTables({ facts, of }: TrancheProps) {
             <dt>{loss.label}</dt>
             <dd className="bad">{loss.text}</dd>
             <dt>{words.value}</dt>
-            <dd>{worth?.basis === "mark" ? price(worth.cleanWad) : "—"}</dd>
+            <dd>{showValue(worth.exitPriceWad)}</dd>
+            <dt>{words.undiscounted}</dt>
+            <dd>{showValue(worth.entryPriceWad)}</dd>
           </dl>
+          {of.kind === "Senior" && <small>{words.valuesAccrued}</small>}
           {isDemo && <small>{words.dealer}</small>}
         </Stack>
       )}

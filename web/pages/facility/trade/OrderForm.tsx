@@ -12,8 +12,8 @@ import { useWords } from "../../../language.tsx";
 import { useOwn } from "../../../own.ts";
 import { fullName } from "../../../parts/tranche/trancheTexts.ts";
 import type { TrancheProps } from "../../../parts/tranche/useTranche.ts";
-import { WAD_DECIMALS } from "./tradeFormatter.tsx";
-import { tradeWords } from "./tradeWords.ts";
+import { WAD_DECIMALS } from "../../../parts/tranche/trade/tradeFormatter.tsx";
+import { tradeWords } from "../../../parts/tranche/trade/tradeWords.ts";
 
 const LIVES_DAYS = [1, 7, 30];
 const { fields } = order;

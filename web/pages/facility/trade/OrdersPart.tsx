@@ -4,9 +4,9 @@ import { Fold } from "../../../components/Fold.tsx";
 import { useWords } from "../../../language.tsx";
 import type { TrancheProps } from "../../../parts/tranche/useTranche.ts";
 import { BookTables } from "./BookTables.tsx";
-import { OwnOrders } from "./OwnOrders.tsx";
+import { OwnOrders } from "../../../parts/tranche/trade/OwnOrders.tsx";
 import { Trades } from "./Trades.tsx";
-import { tradeWords } from "./tradeWords.ts";
+import { tradeWords } from "../../../parts/tranche/trade/tradeWords.ts";
 
 /** A tranche's order book and trades, and the visitor's orders, which stay valid also where it is not traded. */
 export function OrdersPart({ facts, of }: TrancheProps) {

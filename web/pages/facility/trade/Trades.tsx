@@ -6,7 +6,11 @@ import { AddressText } from "../../../components/AddressText.tsx";
 import { ListTable, type Column } from "../../../components/DataTable.tsx";
 import { Fold } from "../../../components/Fold.tsx";
 import { When } from "../../../components/When.tsx";
-import { useTradeFormatter, type TradeFormatter, type TradeProps } from "./tradeFormatter.tsx";
+import {
+  useTradeFormatter,
+  type TradeFormatter,
+  type TradeProps,
+} from "../../../parts/tranche/trade/tradeFormatter.tsx";
 
 /** All trades of a class. */
 export function Trades({ facility, of }: TradeProps) {

@@ -38,7 +38,7 @@ export function OwnOrders({ facility, of }: TradeProps) {
   );
 }
 
-function columnsOf(formatter: TradeFormatter): Column<OrderRecord>[] {
+export function columnsOf(formatter: TradeFormatter): Column<OrderRecord>[] {
   const { words, price, shares } = formatter;
   return [
     {
