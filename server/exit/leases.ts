@@ -76,7 +76,11 @@ async function planPayment(
 
 async function payInvoices(exit: Exit, leaseId: bigint, token: string): Promise<void> {
   const { leases, classToken } = exit.contracts;
-  for (const { period, dueAt, assets } of await unpaidOf(exit.contracts, leaseId)) {
+  for (const { period } of await unpaidOf(exit.contracts, leaseId)) {
+    // The question about the invoice before this one may have been open for hours.
+    const [leftAssets, dueAt, lateFeeAssets] = await leases.receivable(leaseId, period);
+    if (leftAssets === 0n) continue;
+    const assets = leftAssets + lateFeeAssets;
     // A late fee grows until the block. What is paid too much goes to the lessee's escrow.
     const isInTime = dueAt > (await timeOf(exit)) + (exit.signingDelaySec ?? 0n);
     const units = isInTime ? assets : assets + assets / 10_000n + signingMarginAssets(exit, assets) + 1n;

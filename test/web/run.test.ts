@@ -5,7 +5,8 @@ import type { PublicDeployment } from "../../server/protocol/deployment.ts";
 import { promptsOf } from "../../web/action/prompts.ts";
 import { goOn, type Run, type Running } from "../../web/action/run.ts";
 import type { ActionStep } from "../../web/saved/deferred.ts";
-import { savedActionsIn } from "../../web/saved/savedActions.ts";
+import { checkExecution } from "../../web/saved/resuming.ts";
+import { isOpen, savedActionsIn } from "../../web/saved/savedActions.ts";
 import { batchingOf } from "../../web/wallet/batches.ts";
 import { failureOf, openChain } from "../../web/wallet/chain.ts";
 import type { Eip1193Provider } from "../../web/wallet/eip1193.ts";
@@ -227,6 +228,18 @@ describe("portal: sending the steps of an action", () => {
     expect(await outcome()).to.equal("Wallet_Unconfirmed");
     isLost = false;
     expect([await outcome(), await paid()]).to.deep.equal(["Wallet_Unconfirmed", 1]);
+  });
+
+  it("lets the list of saved actions find a payment whose dialog was closed", async () => {
+    const { chain, store, outcome } = await paying([1], { blockMs: 0 }, (ask) => async (asked) => {
+      const answer = await ask(asked);
+      if (asked.method === "eth_sendTransaction") throw new Error("Failed to fetch");
+      return answer;
+    });
+    await outcome({ store: { ...store, remove: () => undefined } });
+    expect(store.all().map(isOpen)).to.deep.equal([true]);
+    await checkExecution({ ...chain, store, api: undefined as never }, store.all()[0]!, "");
+    expect(store.all().map(isOpen)).to.deep.equal([false]);
   });
 
   it("lists nothing as open after a rejection", async () => {

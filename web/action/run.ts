@@ -118,8 +118,8 @@ function throwUnanswered(error: unknown): never {
 
 async function sendTogether(steps: readonly ActionStep[], on: Running) {
   const calls = steps.map((step) => ({ label: step.label, to: batchedCall(step)!.to, data: batchedCall(step)!.data }));
-  return await keepWhileOpen({}, calls, on, async (savedBlock) => {
-    const sent = await sendBatch(on.chain, calls, savedBlock);
+  return await keepWhileOpen({}, calls, on, async (sentBlock, nonce) => {
+    const sent = await sendBatch(on.chain, { calls, sentBlock, nonce });
     return () => untilBatchMined(on.chain, sent, on.isSlow, on.pace);
   });
 }
@@ -129,11 +129,12 @@ async function keepWhileOpen(
   own: Partial<Running["about"]>,
   calls: DeferredCalls["calls"],
   { chain, store, about, isSlow }: Running,
-  send: (savedBlock: number) => Promise<Follow>,
+  send: (savedBlock: number, nonce: number) => Promise<Follow>,
 ): Promise<Follow> {
   const savedBlock = await chain.provider.getBlockNumber();
-  const saved = store.add({ ...about, ...own, savedBlock, steps: [{ kind: "calls", calls }], isQueued: true });
-  const follow = await send(savedBlock).catch((error: unknown) => {
+  const nonce = await chain.provider.getTransactionCount(chain.account, savedBlock);
+  const saved = store.add({ ...about, ...own, savedBlock, nonce, steps: [{ kind: "calls", calls }], isQueued: true });
+  const follow = await send(savedBlock, nonce).catch((error: unknown) => {
     store.remove(saved);
     throw error;
   });

@@ -32,6 +32,7 @@ export default function SavedSteps({ action }: { action: SavedAction }) {
   const say = useLabels();
   const openChain = useChain();
   const { store } = useSaved();
+  const { isNamed } = useWallet();
   const { attempt, busyWith, failure } = useAttempt();
   const [obstacle, setObstacle] = useState<Obstacle>();
   const { steps, doneCount, hasFailed } = action;
@@ -39,7 +40,7 @@ export default function SavedSteps({ action }: { action: SavedAction }) {
     attempt(name, async () => {
       setObstacle(undefined);
       const { provider, account } = await openChain!();
-      setObstacle(await work({ provider, account, api: portalApi, store }, action, pasted));
+      setObstacle(await work({ provider, account, api: portalApi, store, isNamed }, action, pasted));
     });
   const titleOf = (step: DeferredStep) =>
     step.kind === "calls" ? words.execute : step.kind === "request" ? words.request : say(step.label);

@@ -20,6 +20,7 @@ import { minedReceipt } from "../../server/protocol/mined.ts";
 import { isSignedBy } from "../../server/protocol/signedBy.ts";
 import { asContractsTake } from "../../server/protocol/telemetry/signature.ts";
 import { noteOwnBlock } from "../api/ownBlock.ts";
+import { findOwnTransactions } from "../wallet/ownTransactions.ts";
 import { withSignature, type DeferredCalls, type DeferredSignature } from "./deferred.ts";
 import { isOpen, type SavedAction, type SavedActions } from "./savedActions.ts";
 
@@ -30,6 +31,8 @@ export interface Resuming {
   readonly account: string;
   readonly api: PortalApi;
   readonly store: SavedActions;
+  /** The chain is read through the portal, which tells no nonces. */
+  readonly isNamed?: boolean;
 }
 
 /** Why a saved action stays at its step. */
@@ -102,14 +105,18 @@ async function minedOf(
   return old && { sent: { ...old, data: old.input }, receipt: { blockNumber: logs[0]!.blockNumber, status: 1, logs } };
 }
 
-/** The pasted transactions, then a Safe's executions page by page. A page that no re-org can change names its last block. */
+/** The pasted transactions, a key's own, and then a Safe's executions page by page. A page that no re-org can change names its last block. */
 async function* candidates(
-  { provider, account }: Resuming,
-  { savedBlock, searchedBlock = savedBlock }: SavedAction,
+  { provider, account, isNamed }: Resuming,
+  { savedBlock, searchedBlock = savedBlock, nonce }: SavedAction,
   given: readonly string[],
 ): AsyncGenerator<{ found: readonly string[]; logs: readonly Log[]; settledBlock?: number }> {
   yield { found: given, logs: [] };
   const head = await provider.getBlockNumber();
+  if (nonce !== undefined && isNamed !== true) {
+    const searched = { afterBlock: savedBlock, toBlock: head, nonce, passed: new Set<number>() };
+    yield { found: (await findOwnTransactions(provider, account, searched)).map(({ hash }) => hash), logs: [] };
+  }
   for (let fromBlock = searchedBlock + 1; fromBlock <= head; fromBlock += MAX_NODE_SEARCH_COUNT) {
     const toBlock = Math.min(fromBlock + MAX_NODE_SEARCH_COUNT - 1, head);
     const logs = await provider.getLogs({ address: account, topics: [EXECUTION_TOPICS], fromBlock, toBlock });

@@ -20,6 +20,8 @@ export interface SavedAction {
   readonly expiresAt?: number;
   /** A connected wallet has it, so nobody needs a file. */
   readonly isQueued?: boolean;
+  /** The least nonce that the wallet can have given it. */
+  readonly nonce?: number;
   readonly steps: readonly DeferredStep[];
   readonly doneCount: number;
   /** The transactions that executed its calls, or in which they failed. */

@@ -50,17 +50,15 @@ export async function batchingOf({ wallet, account, chainId }: Sender): Promise<
  * Hands calls to the wallet. It throws only if they were certainly not sent. After any other error the batch is
  * returned, because it may be on its way.
  */
-export async function sendBatch(sender: Sender, calls: readonly Call[], sentBlock: number) {
-  const { wallet, provider, account, chainId } = sender;
-  const nonce = await provider.getTransactionCount(account, sentBlock);
-  const sent: SentBatch = { id: hexlify(randomBytes(32)), calls, sentBlock, nonce };
+export async function sendBatch({ wallet, account, chainId }: Sender, asked: Omit<SentBatch, "id">) {
+  const sent: SentBatch = { ...asked, id: hexlify(randomBytes(32)) };
   const batch = {
     version: "2.0.0",
     id: sent.id,
     from: account,
     chainId: toQuantity(chainId),
     atomicRequired: true,
-    calls: calls.map(({ to, data }) => ({ to, data, value: "0x0" })),
+    calls: sent.calls.map(({ to, data }) => ({ to, data, value: "0x0" })),
   };
   try {
     const answer = (await wallet.request({ method: "wallet_sendCalls", params: [batch] })) as string | { id: string };
