@@ -32,6 +32,8 @@ const LARGEST_RATE = 1 / (365 * Number(DAY_SEC));
 
 /** A time, or a number with the word after it, which is its unit. */
 const FIGURE = /(\d{4}-\d\d-\d\d \d\d:\d\d) UTC|\b(\d+(?:,\d{3})*(?:\.(\d+))?) (%|[A-Za-z]\w*)/g;
+/** No part of an address. */
+const NUMBER = /\b\d[\d,.]*\b/g;
 /** A new plan has a new salt or time in its hashes. The confirmed plan is sent, with the hashes that were shown. */
 const HASH = /0x[0-9a-f]{64}/gi;
 
@@ -51,46 +53,57 @@ export function describeEffect({ label, before, after }: Effect): Text {
   return { en: lineIn("en"), ja: lineIn("ja") };
 }
 
-/**
- * What a person agrees to. Of a balance only the movement counts, or a stranger could stop any action by sending a
- * cent. Approvals move nothing, and may have been sent since.
- */
-export function listShown({ heading, effects, warnings = [], steps }: Plan): Text[] {
+/** A line of a preview. That of a balance has the balance itself too. */
+export type Shown = Text & { readonly heldUnits?: bigint };
+
+/** What a person agrees to. Approvals move nothing, and may have been sent since. */
+export function listShown({ heading, effects, warnings = [], steps }: Plan): Shown[] {
+  const describe = ({ moved, ...effect }: Effect): Shown[] => {
+    const { label, before = null } = effect;
+    if (moved === undefined || before === null || typeof before === "string" || !("units" in before))
+      return [describeEffect(effect)];
+    return [describeEffect(moved), { ...describeEffect({ label, after: before }), heldUnits: before.units }];
+  };
   return [
     ...(heading === undefined ? [] : [heading]),
-    ...effects.map((effect) => describeEffect(effect.moved ?? effect)),
+    ...effects.flatMap(describe),
     ...warnings,
     ...steps.filter((step) => !("data" in step && isApproval(step))).map(({ label }) => label),
   ];
 }
 
-/** The lines that differ by more than the passing of this much time explains. */
-export function findChanges(was: readonly Text[], is: readonly Text[], passedSec: bigint): Change[] {
+/**
+ * The lines that differ by more than the passing of this much time explains. Without a time, only their words count. A
+ * balance counts only if it fell, or a stranger could stop any action by sending a cent.
+ */
+export function findChanges(was: readonly Shown[], is: readonly Shown[], passedSec: bigint | undefined): Change[] {
   const driftSec = Math.min(Math.max(Number(passedSec), 0), DRIFT_SEC);
   const [earlier, left] = [was.map(readLine), is.map(readLine)];
   const largest = new Map<string, number>();
-  for (const { unit, value } of earlier.flatMap(({ figures }) => figures))
+  for (const { unit, value } of earlier.flatMap(({ figures, text }) => (text.heldUnits === undefined ? figures : [])))
     largest.set(unit, Math.max(value, largest.get(unit) ?? 0));
   const isNear = ({ unit, value }: Line["figures"][number], now: number) =>
     unit === "UTC"
       ? now >= value && now - value <= Math.ceil(driftSec / 60) * 60
       : Math.abs(now - value) <= driftSec * (value * OWN_RATE + largest.get(unit)! * LARGEST_RATE);
+  const isSame = (line: Line, now: Line) => {
+    const { heldUnits } = line.text;
+    if (heldUnits !== undefined) return now.label === line.label && (now.text.heldUnits ?? 0n) >= heldUnits;
+    if (passedSec === undefined) return now.words.replace(NUMBER, "") === line.words.replace(NUMBER, "");
+    return now.words === line.words && line.figures.every((one, at) => isNear(one, now.figures[at]!.value));
+  };
   const take = (isMatch: (line: Line) => boolean) => {
     const place = left.findIndex(isMatch);
     return place < 0 ? undefined : left.splice(place, 1)[0];
   };
-  const gone = earlier.filter(
-    ({ words, figures }) =>
-      take((now) => now.words === words && figures.every((one, at) => isNear(one, now.figures[at]!.value))) ===
-      undefined,
-  );
+  const gone = earlier.filter((line) => take((now) => isSame(line, now)) === undefined);
   const changed = gone.map(({ text, label }) => ({ was: text, is: take((now) => now.label === label)?.text }));
   return [...changed, ...left.map(({ text }) => ({ is: text }))];
 }
 
 type Line = ReturnType<typeof readLine>;
 
-function readLine(text: Text) {
+function readLine(text: Shown) {
   const figures: { unit: string; value: number }[] = [];
   const words = text.en
     .replace(HASH, "")

@@ -2,6 +2,7 @@ import { stepOf, type Plan } from "../actions/action.ts";
 import { unpaidOf } from "../actions/due/arrears.ts";
 import { keepLease } from "../actions/due/duties.ts";
 import { duePeriods } from "../actions/due/periods.ts";
+import { sentence } from "../actions/figures.ts";
 import { approvalSteps } from "../actions/stablecoin/wallet.ts";
 import { recordMeter } from "./meters.ts";
 import { leasesOf, type Choice } from "./places.ts";
@@ -53,7 +54,7 @@ export async function collect(exit: Exit, token: string): Promise<void> {
     );
 }
 
-/** Its effect is what the invoice lacks now, so that a payment by somebody else shows. */
+/** Its heading says what the invoice lacks now, so that a payment by somebody else shows. */
 async function planPayment(
   exit: Exit,
   { leaseId, period, token, units }: { leaseId: bigint; period: bigint; token: string; units: bigint },
@@ -65,12 +66,8 @@ async function planPayment(
   const [leftAssets] = await leases.receivable(leaseId, period);
   return {
     steps: [...(await approvalSteps(exit, { token, symbol: "money" }, units, to, { en: to, ja: to })), payment],
-    effects: [
-      {
-        label: { en: "Unpaid, without late fees", ja: "遅延損害金を除く未払額" },
-        after: exit.amount(leftAssets, token, "up"),
-      },
-    ],
+    effects: [],
+    heading: sentence("The invoice lacks {0}.", "請求書の未払額は{0}です。", exit.amount(leftAssets, token, "exact")),
   };
 }
 

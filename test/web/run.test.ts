@@ -6,7 +6,7 @@ import { promptsOf } from "../../web/action/prompts.ts";
 import { goOn, type Run, type Running } from "../../web/action/run.ts";
 import type { ActionStep } from "../../web/saved/deferred.ts";
 import { checkExecution } from "../../web/saved/resuming.ts";
-import { isOpen, savedActionsIn } from "../../web/saved/savedActions.ts";
+import { isOpen, repeatedBy, savedActionsIn } from "../../web/saved/savedActions.ts";
 import { batchingOf } from "../../web/wallet/batches.ts";
 import { failureOf, openChain } from "../../web/wallet/chain.ts";
 import type { Eip1193Provider } from "../../web/wallet/eip1193.ts";
@@ -248,15 +248,16 @@ describe("portal: sending the steps of an action", () => {
     expect([await outcome(), store.all()]).to.deep.equal(["Wallet_Declined", []]);
   });
 
-  it("says that a server which gave no answer may have taken a request", async () => {
-    const { run, outcome } = await paying([]);
+  it("says that a server which gave no answer may have a request, until it takes the same one", async () => {
+    const { run, store, outcome } = await paying([]);
     const outcomes = [];
-    for (const code of ["Api_Unreachable", "Order_Expired"]) {
-      const failing = () => Promise.reject(Object.assign(new Error(code), { code }));
-      Object.assign(run, { steps: [{ label: "Publish", asks: "nothing", run: failing }] });
-      outcomes.push(await outcome());
+    for (const code of ["Order_Expired", "Api_Unreachable", "Order_Expired", undefined]) {
+      const posting = () => (code ? Promise.reject(Object.assign(new Error(code), { code })) : Promise.resolve());
+      Object.assign(run, { steps: [{ label: "Publish", asks: "nothing", run: posting }] });
+      const about = { title: "Order", summary: [], purposes: ["Publish"] };
+      outcomes.push(`${await outcome({ about })} ${repeatedBy(["Publish"], store.all()).length}`);
     }
-    expect(outcomes).to.deep.equal(["Request_Unanswered", "Order_Expired"]);
+    expect(outcomes).to.deep.equal(["Order_Expired 0", "Request_Unanswered 1", "Request_Unanswered 1", "done 0"]);
   });
 
   it("never sends a batch again whose fate is unknown, not even as single steps", async () => {

@@ -36,6 +36,7 @@ const usualScene = () => ({
   /** The step after these is sent, but its answer is lost. Searches then end with these failures, and then find it. */
   searches: undefined as string[] | undefined,
   nonce: 0,
+  onStep: undefined as (() => void) | undefined,
   planning: {} as object,
   running: undefined as Running | undefined,
   said: [] as string[],
@@ -63,7 +64,9 @@ describe("portal: the stages of an action's dialog", () => {
       "/api.tsx": { API_KEY: "api" },
       "/portalApi.ts": { previewApi: (blockNumber: number) => `at block ${blockNumber}` },
       "/wallet.tsx": { useWallet: () => ({ account: at("me"), isNamed: scene.isNamed }) },
-      "/useSaved.ts": { useSaved: () => ({ store: { add: () => ({ key: scene.said.push("saved") }) } }) },
+      "/useSaved.ts": {
+        useSaved: () => ({ store: { add: () => ({ key: scene.said.push("saved") }), all: () => [] } }),
+      },
       "/grants.ts": {
         grantsOf: (_: object, steps: { label: string }[]) =>
           steps.map(({ label }) => (label === "Approve" ? "allowance" : undefined)),
@@ -79,6 +82,8 @@ describe("portal: the stages of an action's dialog", () => {
         goOn(run: Run, running: Running) {
           scene.running = running;
           for (; run.doneCount < Math.min(run.steps.length, scene.minedCount); run.doneCount++) {
+            if (running.isLeft()) return Promise.resolve();
+            scene.onStep?.();
             run.hashes[run.doneCount] = "0x";
             scene.said.push(run.steps[run.doneCount]!.label as string);
           }
@@ -170,7 +175,7 @@ describe("portal: the stages of an action's dialog", () => {
     expect([shown(), await ending, scene.said]).to.deep.equal(["checking", "done", ["Approve", "Pay", "done"]]);
   });
 
-  const owing = (text: string, more = {}) => ({ shown: [`Payment: ${text}`], ...more });
+  const owing = (text: string, ...more: string[]) => ({ shown: [`Payment: ${text}`, ...more] });
   const changesIn = ({ changed }: Dialog["stage"]) => changed!.changes.map(({ was, is }) => `${was?.en} > ${is?.en}`);
 
   it("sends nothing if the preview has changed, shows the change, and sends the new preview", async () => {
@@ -202,14 +207,14 @@ describe("portal: the stages of an action's dialog", () => {
     ]);
   });
 
-  it("lets the visitor accept figures that move, but not other steps or a new loss", async () => {
+  it("lets the visitor accept figures that move, but no new words", async () => {
     const stages = [];
-    for (const more of [{}, { steps: [] }, { stops: ["The price is far from the value."] }]) {
+    for (const more of [[], ["The price is far from the value."]]) {
       const { confirmed } = await opened({ plan: owing("3.00 tUSD") });
-      scene.plan = owing("2.00 tUSD", more);
+      scene.plan = owing("2.00 tUSD", ...more);
       stages.push(await confirmed(true));
     }
-    expect(stages).to.deep.equal(["done", "planned", "planned"]);
+    expect(stages).to.deep.equal(["done", "planned"]);
   });
 
   it("checks again before it goes on after a rejection", async () => {
@@ -228,6 +233,29 @@ describe("portal: the stages of an action's dialog", () => {
       stages.push(await confirmed());
     }
     expect(stages).to.deep.equal(["done", "done", "planned"]);
+  });
+
+  it("keeps the steps of an action that is partly done, and asks, if a new plan is refused or may repeat it", async () => {
+    const stranger = { steps: [{ label: "Second", to: at("stranger"), data: "0x00" }] };
+    const stages = [];
+    for (const since of [{ plan: stranger }, { nonce: 1 }, { labels: ["Second"], plan: { warnings: ["Late."] } }]) {
+      const { now, confirmed } = await opened({ labels: ["First", "Second"], minedCount: 1, code: "Wallet_Declined" });
+      await confirmed();
+      Object.assign(scene, { minedCount: Infinity, code: undefined, ...since });
+      stages.push(`${await confirmed()} after ${now().stage.of.run.doneCount}`);
+      expect(scene.said).to.deep.equal(["First"]);
+    }
+    expect(stages).to.deep.equal(["doubted Not_Own after 1", "doubted after 1", "planned after 0"]);
+  });
+
+  it("does not pay if another tab has confirmed an action during its approval", async () => {
+    const { now, confirmed } = await opened();
+    scene.onStep = () => session.set(`rackbond.acted ${at("me").toLowerCase()}`, "of another tab");
+    expect([await confirmed(), now().stage.changed?.hasActed, scene.said]).to.deep.equal([
+      "planned",
+      true,
+      ["Approve"],
+    ]);
   });
 
   it("sends nothing if it was closed during the check", async () => {
@@ -321,10 +349,9 @@ describe("portal: the stages of an action's dialog", () => {
   });
 
   it("is not done if it was left before its last step", async () => {
-    const { leave, confirmed } = await opened({ minedCount: 1 });
-    expect([await confirmed(), scene.said, scene.running!.isLeft()]).to.deep.equal(["running", ["Approve"], false]);
-    leave();
-    expect(scene.running!.isLeft()).to.equal(true);
+    const { leave, confirmed } = await opened();
+    scene.onStep = leave;
+    expect([await confirmed(), scene.said]).to.deep.equal(["running", ["Approve"]]);
   });
 
   it("stays done if the page's work after the last step fails", async () => {

@@ -9,9 +9,9 @@ import { useLabels } from "./labels.ts";
 export function Changes({ changed, children }: { changed: Changed; children?: ReactNode }) {
   const words = useWords(dialogWords);
   const say = useLabels();
-  const { changes, hasActed } = changed;
+  const { changes, hasActed, isBegun } = changed;
   return (
-    <Alert color="yellow" title={words.heldBack} role="alert" data-testid="changed">
+    <Alert color="yellow" title={isBegun ? words.restHeldBack : words.heldBack} role="alert" data-testid="changed">
       <Stack gap="xs" style={{ overflowWrap: "anywhere" }}>
         {hasActed && <Text size="sm">{words.hasActed}</Text>}
         {changes.length > 0 && <Text size="sm">{words.hasChanged}</Text>}

@@ -16,6 +16,7 @@ import { partsWords } from "../words/parts.ts";
 import type { Action } from "./plan.ts";
 import { Changes } from "./Changes.tsx";
 import { dialogWords } from "./dialogWords.ts";
+import { Doubted } from "./Doubted.tsx";
 import { Effects } from "./Effects.tsx";
 import { Ending, Notice } from "./Ending.tsx";
 import { Failure } from "./Failure.tsx";
@@ -58,7 +59,7 @@ export function Dialog({ action, opener }: DialogProps) {
 
   // An action that has begun stays in sight, wherever the page and the wallet go.
   const hasBegun =
-    stage.name === "running" || stage.name === "halted" || (stage.name === "checking" && stage.of.run.doneCount > 0);
+    ["running", "halted", "doubted"].includes(stage.name) || (stage.name === "checking" && stage.of.run.doneCount > 0);
   const leave = useEffectEvent(() => {
     if (!hasBegun) show(stage.name === "done" && <Notice title={title} of={stage.of} />);
   });
@@ -83,6 +84,8 @@ export function Dialog({ action, opener }: DialogProps) {
   const content = () => {
     if (stage.name === "done") return <Ending title={title} of={stage.of} onClose={onClose} />;
     if (stage.name === "saved") return <Saved heading={heading} stage={stage} onClose={onClose} />;
+    if (stage.name === "doubted")
+      return <Doubted stage={stage} onContinue={() => void send(stage.of)} onClose={onClose} />;
     if (stage.name === "halted") {
       const onUndo = (undoing: Action) => show(<Dialog key="undo" action={{ current: undoing }} opener={opener} />);
       return (
@@ -92,7 +95,7 @@ export function Dialog({ action, opener }: DialogProps) {
           onUndo={onUndo}
           onClose={onClose}
           onContinue={() => void confirm(stage.of)}
-          onRepeat={() => void send(stage.of)}
+          onRepeat={() => void send(stage.of, stage.of.run.doneCount + 1)}
         />
       );
     }
@@ -118,7 +121,7 @@ export function Dialog({ action, opener }: DialogProps) {
         </div>
         {isPlanning && <Loading lineCount={3} />}
         {isRefused && stage.changed !== undefined && <Changes changed={stage.changed} />}
-        {isRefused && <Failure failure={stage.failure} />}
+        {isRefused && <Failure failure={stage.failure} title={stage.changed?.isBegun ? words.stepFailed : undefined} />}
         {searchNote}
         <div className="dialog-buttons">
           <Button size="md" variant="default" onClick={onClose}>

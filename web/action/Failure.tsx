@@ -13,7 +13,7 @@ import { slowWords } from "./slowWords.ts";
 import { isUnsettled } from "./unsettled.ts";
 
 /** Why an action failed and what to do about it, or the contract's own error with its numbers. */
-export function Failure({ failure, isAfterSteps = false }: { failure: FailedAction; isAfterSteps?: boolean }) {
+export function Failure({ failure, title }: { failure: FailedAction; title?: string | undefined }) {
   const words = useWords(dialogWords);
   const wallet = useWords(walletWords);
   const slow = useWords(slowWords);
@@ -32,11 +32,7 @@ export function Failure({ failure, isAfterSteps = false }: { failure: FailedActi
   const said = told === undefined && !failure.message.startsWith(failure.code) ? failure.message : undefined;
   const isExplained = explanation !== undefined && said?.includes(explanation) !== true;
   return (
-    <Alert
-      color="red"
-      title={isUnsettled(failure) ? words.outcomeUnknown : isAfterSteps ? words.stepFailed : words.actionFailed}
-      role="alert"
-    >
+    <Alert color="red" title={isUnsettled(failure) ? words.outcomeUnknown : (title ?? words.actionFailed)} role="alert">
       {sentence ?? (
         <Stack gap={4} style={{ overflowWrap: "anywhere" }}>
           {told !== undefined && <Text>{told}</Text>}

@@ -32,7 +32,7 @@ export function Frame({ title, stage, isWide, onClose, children }: FrameProps) {
     addEventListener("beforeunload", hold);
     return () => removeEventListener("beforeunload", hold);
   }, [stage]);
-  const mark = stage === "done" ? "check" : stage === "halted" || stage === "refused" ? "pause" : "order";
+  const mark = stage === "done" ? "check" : ["halted", "doubted", "refused"].includes(stage) ? "pause" : "order";
   return (
     <Modal.Root
       opened

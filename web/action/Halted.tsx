@@ -54,7 +54,7 @@ export function Halted({ stage, onContinue, onRepeat, onPreview, onUndo, onClose
         {standing.length > 0 && <p className="dim">{standing.join(gap)}</p>}
       </div>
       <Steps stage={stage} />
-      {!isRejected && <Failure failure={failure} isAfterSteps={doneCount > 0} />}
+      {!isRejected && <Failure failure={failure} title={doneCount > 0 ? words.stepFailed : undefined} />}
       {leftOver !== undefined && !isUnknown && (
         <div className="dialog-summary">
           <b>{words.permissionStays}</b>

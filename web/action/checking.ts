@@ -1,5 +1,4 @@
-import { findChanges, type Change } from "../../server/actions/changes.ts";
-import type { Text } from "../../server/actions/figures.ts";
+import { findChanges, type Change, type Shown } from "../../server/actions/changes.ts";
 import type { Label } from "../saved/deferred.ts";
 import { englishOf } from "../saved/savedActions.ts";
 import { readLastAction } from "./lastAction.ts";
@@ -7,17 +6,16 @@ import type { Prepared } from "./preparing.ts";
 
 // Compares the preview that the visitor has confirmed with a new one.
 
-/** Why a confirmation sent nothing. */
+/** Why the steps that are left were not sent. */
 export interface Changed {
   readonly changes: readonly Change[];
   /** The account has done something else since the preview, which may have been the same. */
   readonly hasActed: boolean;
+  /** Earlier steps were sent. */
+  readonly isBegun: boolean;
 }
 
-/** A transaction that upgrades its account uses two nonces (EIP-7702). */
-const UPGRADING = 4;
-
-const toText = (label: Label): Text => (typeof label === "string" ? { en: label, ja: label } : label);
+const toShown = (label: Label): Shown => (typeof label === "string" ? { en: label, ja: label } : label);
 
 /** The labels of the steps that are no approvals, from one place up to another. */
 function listSteps({ plan, grants }: Prepared, from = 0, until = Infinity): Label[] {
@@ -29,31 +27,23 @@ export function isPartlyDone(of: Prepared): boolean {
   return listSteps(of, 0, of.run.doneCount).length > 0;
 }
 
-/**
- * Undefined if the steps that are left may be sent. `now` is undefined if the new plan was refused.
- * With `acceptsFigures`, only other steps and new losses count.
- */
-export function compareWith(
-  of: Prepared,
-  now: Prepared | undefined,
-  nonce: number,
-  acceptsFigures: boolean,
-): Changed | undefined {
-  const ownCount = of.run.receipts.reduce((count, { type }) => count + (type === UPGRADING ? 2 : 1), 0);
-  const hasActed = nonce > of.moment.nonce + ownCount || readLastAction(of.chain) !== of.run.mark;
-  const changes = now === undefined ? [] : findChanged(of, now, acceptsFigures);
-  return hasActed || changes.length > 0 ? { changes, hasActed } : undefined;
+/** What differs now. `now` is undefined if the new plan was refused. With `acceptsFigures`, only words count. */
+export function compareWith(of: Prepared, now: Prepared | undefined, nonce: number, acceptsFigures: boolean): Changed {
+  const { usedCount = 0, mark, doneCount } = of.run;
+  const hasActed = nonce > of.moment.nonce + usedCount || readLastAction(of.chain) !== mark;
+  return { changes: now === undefined ? [] : findChanged(of, now, acceptsFigures), hasActed, isBegun: doneCount > 0 };
 }
 
 function findChanged(of: Prepared, now: Prepared, acceptsFigures: boolean): Change[] {
   const compare = (was: readonly Label[], is: readonly Label[]) =>
-    findChanges(was.map(toText), is.map(toText), now.moment.at - of.moment.at);
-  if (isPartlyDone(of)) {
-    const done = listSteps(of, 0, of.run.doneCount).map(englishOf);
-    const left = listSteps(now).filter((label) => !done.includes(englishOf(label)));
-    return compare(listSteps(of, of.run.doneCount), left);
-  }
-  const shape = (one: Prepared) => `${listSteps(one).length} ${one.plan.stops?.length ?? 0}`;
-  if (acceptsFigures && shape(of) === shape(now)) return [];
-  return compare(of.plan.shown ?? listSteps(of), now.plan.shown ?? listSteps(now));
+    findChanges(was.map(toShown), is.map(toShown), acceptsFigures ? undefined : now.moment.at - of.moment.at);
+  if (!isPartlyDone(of)) return compare(of.plan.shown ?? listSteps(of), now.plan.shown ?? listSteps(now));
+  // The figures of what is left are not those of the whole, and its warnings may be fewer.
+  const done = listSteps(of, 0, of.run.doneCount).map(englishOf);
+  const left = listSteps(now).filter((label) => !done.includes(englishOf(label)));
+  const listWarnings = ({ plan: { warnings = [], stops = [] } }: Prepared) => [...warnings, ...stops];
+  return [
+    ...compare(listSteps(of, of.run.doneCount), left),
+    ...compare(listWarnings(of), listWarnings(now)).filter(({ is }) => is !== undefined),
+  ];
 }

@@ -38,6 +38,9 @@ export const dialogWords = inBoth({
     // After the confirmation
     checking: "Checking that nothing has changed …",
     heldBack: "Your confirmation sent nothing",
+    restHeldBack: "The earlier steps are done, and the others were not sent",
+    newRefusal: "A new preview of this action is refused",
+    continueAnyway: (place: number) => `Send step ${place} anyway`,
     hasActed:
       "Since the preview, your account has sent a transaction or confirmed another action. Check that this one does not repeat it.",
     hasChanged: "The preview has changed:",
@@ -152,6 +155,9 @@ export const dialogWords = inBoth({
     cancel: "今はしない",
     checking: "内容に変更がないか確認しています…",
     heldBack: "今回の確認では何も送信されていません",
+    restHeldBack: "前のステップは完了していますが、残りは送信されていません",
+    newRefusal: "この操作の新しいプレビューは拒否されました",
+    continueAnyway: (place) => `それでもステップ${place}を送信`,
     hasActed:
       "プレビューの後に、このアカウントでトランザクションの送信または別の操作の確認が行われました。同じ操作の繰り返しでないか確認してください。",
     hasChanged: "プレビューの内容が変わりました：",

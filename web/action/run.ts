@@ -1,8 +1,9 @@
 import type { TransactionReceipt } from "ethers";
+import type { Call } from "../../server/actions/action.ts";
 import { isApproval } from "../../server/actions/stablecoin/wallet.ts";
 import { noteOwnBlock } from "../api/ownBlock.ts";
 import type { ActionStep, DeferredCalls } from "../saved/deferred.ts";
-import type { NewAction, SavedActions } from "../saved/savedActions.ts";
+import type { NewAction, SavedAction, SavedActions } from "../saved/savedActions.ts";
 import { sendBatch, untilBatchMined } from "../wallet/batches.ts";
 import { demandSelected, FailedAction, failureOf, type Chain } from "../wallet/chain.ts";
 import { untilMined } from "../wallet/following.ts";
@@ -14,6 +15,9 @@ import { isUnsettled } from "./unsettled.ts";
 
 type Follow = () => Promise<TransactionReceipt[]>;
 
+/** A transaction that upgrades its account uses two nonces (EIP-7702). */
+const UPGRADING = 4;
+const NONCE_USED = ["Transaction_Cancelled", "Transaction_Reverted"];
 const AT_ONCE = { pollMs: 0, patienceMs: -1 };
 
 export interface Run {
@@ -27,6 +31,10 @@ export interface Run {
   open?: { readonly prompt: Prompt; readonly follow: Follow } | undefined;
   /** The account's last action in this browser that the run knows of (lastAction.ts). */
   mark?: string | null;
+  /** The nonces that its transactions have used, also those that failed or were cancelled. */
+  usedCount?: number;
+  /** The present step's request, from when its answer was lost until the server takes it. */
+  unanswered?: SavedAction | undefined;
 }
 
 export type WaitsFor = "wallet" | "block" | "owners" | "page";
@@ -41,7 +49,7 @@ export interface Running {
   readonly about: Pick<NewAction, "title" | "summary" | "purposes">;
   readonly explain?: ((error: unknown) => Promise<never>) | undefined;
   readonly onWait: (prompt: Prompt, waitsFor: WaitsFor) => void;
-  /** The dialog is gone, so nothing more may be asked. */
+  /** The dialog is gone, or checks again first, so nothing more may be asked. */
   readonly isLeft: () => boolean;
   /** How often the wallet is asked about a batch, and how long it may have no answer. */
   readonly pace?: { pollMs: number; patienceMs: number };
@@ -51,7 +59,9 @@ export interface Running {
 export async function goOn(run: Run, on: Running): Promise<void> {
   while (run.doneCount < run.steps.length && !on.isLeft()) {
     const prompt = run.open?.prompt ?? promptAt(run.steps, run.doneCount, on.canBatch);
-    run.open ??= await handOver(run, prompt, on);
+    run.open ??= await handOver(run, prompt, on).catch((error: unknown) => {
+      throw run.unanswered === undefined ? error : new FailedAction("Request_Unanswered", {});
+    });
     if (run.open === undefined) run.doneCount = prompt.until;
     else {
       on.onWait(prompt, on.isSlow ? "owners" : "block");
@@ -64,7 +74,9 @@ export async function goOn(run: Run, on: Running): Promise<void> {
 export async function settle(run: Run, chain: Chain): Promise<void> {
   const open = run.open!;
   const receipts = await open.follow().catch((error: unknown) => {
-    if (!isUnsettled(failureOf(error))) run.open = undefined;
+    const failure = failureOf(error);
+    if (!isUnsettled(failure)) run.open = undefined;
+    if (NONCE_USED.includes(failure.code)) run.usedCount = (run.usedCount ?? 0) + 1;
     throw error;
   });
   run.open = undefined;
@@ -72,6 +84,7 @@ export async function settle(run: Run, chain: Chain): Promise<void> {
   for (const receipt of receipts) {
     noteOwnBlock(receipt.blockNumber);
     chain.keepTo(receipt);
+    run.usedCount = (run.usedCount ?? 0) + (receipt.type === UPGRADING ? 2 : 1);
   }
   for (let place = open.prompt.from; place < open.prompt.until; place++) run.hashes[place] = receipts.at(-1)!.hash;
   run.doneCount = open.prompt.until;
@@ -85,7 +98,7 @@ async function handOver(run: Run, prompt: Prompt, on: Running): Promise<Run["ope
   // The visitor may have chosen another account or chain in the wallet since the last step.
   if (prompt.asks !== "nothing") await Promise.all([demandSelected(chain), chain.provider.getNetwork()]);
   try {
-    const follow = await (prompt.asks === "batch" ? sendTogether(steps, on) : sendAlone(steps[0]!, run.receipts, on));
+    const follow = await (prompt.asks === "batch" ? sendTogether(steps, on) : sendAlone(steps[0]!, run, on));
     return follow && { prompt, follow };
   } catch (error) {
     // A wallet that was switched to another account meanwhile refuses with the code of a locked one.
@@ -94,9 +107,9 @@ async function handOver(run: Run, prompt: Prompt, on: Running): Promise<Run["ope
   }
 }
 
-async function sendAlone(step: ActionStep, receipts: readonly TransactionReceipt[], on: Running) {
+async function sendAlone(step: ActionStep, run: Run, on: Running) {
   const { signer, provider } = on.chain;
-  const call = "data" in step ? step : await step.run(signer, receipts).catch(throwUnanswered);
+  const call = "data" in step ? step : await runLate(step, run, on);
   if (call === undefined) return undefined;
   const { to, data } = call;
   const send = async () => {
@@ -110,10 +123,19 @@ async function sendAlone(step: ActionStep, receipts: readonly TransactionReceipt
   return await keepWhileOpen({ title: step.label }, [{ label: step.label, to, data }], on, send);
 }
 
-/** A server that gave no answer of its own may have taken the request. */
-function throwUnanswered(error: unknown): never {
-  const { code } = failureOf(error);
-  throw code === "Api_Unreachable" || code === "Api_Failed" ? new FailedAction("Request_Unanswered", {}) : error;
+/** A server that gave no answer of its own may have taken the request. No later failure of the step disproves that. */
+async function runLate(step: Exclude<ActionStep, Call>, run: Run, { chain, store, about }: Running) {
+  try {
+    const call = await step.run(chain.signer, run.receipts);
+    if (run.unanswered !== undefined) store.remove(run.unanswered);
+    run.unanswered = undefined;
+    return call;
+  } catch (error) {
+    const steps = [{ kind: "left", label: step.label }] as const;
+    if (["Api_Unreachable", "Api_Failed"].includes(failureOf(error).code))
+      run.unanswered ??= store.add({ ...about, savedBlock: 0, steps, isQueued: true });
+    throw error;
+  }
 }
 
 async function sendTogether(steps: readonly ActionStep[], on: Running) {

@@ -3,13 +3,13 @@ import { useEffect, useEffectEvent, useRef, useState, type RefObject } from "rea
 import { readMoment } from "../../server/actions/changes.ts";
 import { API_KEY } from "../api/api.tsx";
 import { beforeRefreshes } from "../api/pace.ts";
-import { englishOf, purposesOf } from "../saved/savedActions.ts";
+import { englishOf, purposesOf, repeatedBy } from "../saved/savedActions.ts";
 import { useSaved } from "../saved/useSaved.ts";
 import type { Chain, FailedAction } from "../wallet/chain.ts";
 import { useWallet } from "../wallet/wallet.tsx";
 import type { Changed } from "./checking.ts";
 import { leftOverOf, type Grant } from "./grants.ts";
-import { markAction } from "./lastAction.ts";
+import { markAction, readLastAction } from "./lastAction.ts";
 import type { Action } from "./plan.ts";
 import type { Prepared } from "./preparing.ts";
 import { promptAt, type Prompt } from "./prompts.ts";
@@ -22,6 +22,7 @@ export type Stage =
   | { name: "refused"; failure: FailedAction; changed?: Changed }
   | { name: "planned"; of: Prepared; isBatchRefused?: boolean; changed?: Changed }
   | { name: "checking"; of: Prepared }
+  | { name: "doubted"; of: Prepared; changed: Changed; failure: FailedAction | undefined }
   | { name: "saved"; of: Prepared; key: string }
   | { name: "running"; of: Prepared; prompt?: Prompt; waitsFor?: WaitsFor }
   | { name: "halted"; of: Prepared; prompt: Prompt | undefined; failure: FailedAction; leftOver?: Grant | undefined }
@@ -33,6 +34,8 @@ const ANSWER_MS = 5_000;
 const SEARCH_MS = 2_000;
 /** These failures are the wallet's, and say nothing about the plan. */
 const OF_WALLET = /^(Wallet_(?!Failed)|Account_Changed)/;
+/** With these, a new plan only says that some steps are done. */
+const PARTLY_DONE = ["Action_PartlyDone", "Invest_PartlyFilled"];
 
 /** This tab remembers the accounts that get single steps. */
 const singleKey = ({ account }: Chain) => `rackbond.single ${account.toLowerCase()}`;
@@ -133,14 +136,18 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
     } catch (error) {
       return await halt(of, failureOf(error));
     }
-    noteMined(of);
-    await (of.run.doneCount < of.run.steps.length ? confirm(of) : send(of));
+    await confirm(of);
   };
 
   /** Makes the plan again, and sends the steps that are left if nothing has changed. */
-  const confirm = async (of: Prepared, acceptsFigures = false) => {
+  const confirm = async (of: Prepared, acceptsFigures = false): Promise<void> => {
+    const { steps, doneCount } = of.run;
+    // What the page does by itself only completes what the chain has.
+    const isRest = doneCount > 0 && steps.slice(doneCount).every((step) => "asks" in step && step.asks === "nothing");
+    if (isRest) return await send(of);
     // The button is disabled at once, so that a double click does not pay twice.
     setStage({ name: "checking", of });
+    noteMined(of);
     const place = ++previewCount.current;
     const { compareWith, failureOf, isPartlyDone } = await loadParts();
     const next = await beforeRefreshes(planned(false));
@@ -149,21 +156,27 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
     if (isLeft.current || place !== previewCount.current) return;
     if (moment instanceof Error) return await halt(of, moment);
     // Nothing is awaited from here until `send` has left its mark, so only one of two tabs passes.
-    const found = compareWith(of, now, moment.nonce, acceptsFigures);
-    if (next.name === "planned") {
-      if (found !== undefined) return setStage({ ...next, of: { ...next.of, batching: of.batching }, changed: found });
-    } else if (OF_WALLET.test(next.failure.code)) return await halt(of, next.failure);
-    else if (found !== undefined || !isPartlyDone(of))
-      return setStage({ ...next, changed: found ?? { changes: [], hasActed: false } });
-    await send(of);
+    const changed = compareWith(of, now, moment.nonce, acceptsFigures);
+    const isSame = !changed.hasActed && changed.changes.length === 0;
+    if (next.name === "planned")
+      return isSame ? await send(of) : setStage({ ...next, of: { ...next.of, batching: of.batching }, changed });
+    const { failure } = next;
+    if (OF_WALLET.test(failure.code)) return await halt(of, failure);
+    if (!isPartlyDone(of)) return setStage({ ...next, changed });
+    // No new plan can take the place of the steps that are left, so the visitor decides.
+    const isExpected = PARTLY_DONE.includes(failure.code);
+    if (isSame && isExpected) return await send(of);
+    setStage({ name: "doubted", of, changed, failure: isExpected ? undefined : failure });
   };
 
-  /** Begins the steps, or goes on with them. */
-  const send = async (of: Prepared) => {
+  /** Begins the steps, or goes on with them. Those from `checkedUntil` on get a new check first. */
+  const send = async (of: Prepared, checkedUntil = Infinity) => {
     const { plan, chain, isSlow, deferral, run } = of;
     const confirmed = action.current;
     setStage({ name: "running", of });
     run.mark = markAction(chain);
+    // The visitor has looked these up. Only a Safe's queue can hold a call for days.
+    const repeated = isSlow ? [] : repeatedBy(purposesOf(plan.steps), store.all()).filter(({ isQueued }) => isQueued);
     const { failureOf, goOn } = await loadParts();
     try {
       const about = { title: confirmed.title, summary: plan.summary ?? [], purposes: purposesOf(plan.steps) };
@@ -184,13 +197,14 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
         about,
         explain: plan.explain,
         onWait: (prompt, waitsFor) => setStage({ name: "running", of, prompt, waitsFor }),
-        isLeft: () => isLeft.current,
+        isLeft: () => isLeft.current || run.doneCount >= checkedUntil || readLastAction(chain) !== run.mark,
       });
     } catch (error) {
       await halt(of, failureOf(error));
       return;
     }
-    if (run.doneCount < plan.steps.length) return;
+    if (run.doneCount < plan.steps.length) return isLeft.current ? undefined : await confirm(of);
+    for (const one of repeated) store.remove(one);
     markAction(chain);
     setStage({ name: "done", of });
     void client.invalidateQueries({ queryKey: [API_KEY] }).then(() => setPageRead(true));

@@ -18,7 +18,7 @@ export interface SavedAction {
   readonly searchedBlock?: number;
   /** When a message to sign in is no longer accepted. */
   readonly expiresAt?: number;
-  /** A connected wallet has it, so nobody needs a file. */
+  /** A connected wallet or the server may have it already, so nobody needs a file. */
   readonly isQueued?: boolean;
   /** The least nonce that the wallet can have given it. */
   readonly nonce?: number;
@@ -91,6 +91,6 @@ export function purposesOf(steps: readonly ActionStep[]): string[] {
 /** The saved actions that can still take effect, and that a new one with these purposes may repeat. */
 export function repeatedBy(purposes: readonly string[], saved: readonly SavedAction[]): SavedAction[] {
   return saved
-    .filter((one) => isOpen(one) && one.steps[one.doneCount]!.kind !== "left")
+    .filter((one) => isOpen(one) && (one.isQueued === true || one.steps[one.doneCount]!.kind !== "left"))
     .filter((one) => one.purposes.some((purpose) => purposes.includes(purpose)));
 }

@@ -45,12 +45,32 @@ describe("actions: what has changed since a preview", () => {
     ]);
   });
 
-  it("leaves out a balance and the approvals", () => {
+  it("shows a balance that fell, and lets none widen what other amounts may drift", () => {
+    const paying = (units: bigint, paidUnits: bigint) => {
+      const held = { token: CALL.to, units: units * 10n ** 6n, symbol: "tUSD", decimalCount: 6 };
+      return listShown({ steps: [], effects: [walletEffect(held, -paidUnits * 10n ** 6n)] });
+    };
+    const count = (units: bigint, paid: bigint) => findChanges(paying(10n ** 7n, 9n), paying(units, paid), 300n).length;
+    expect([count(10n ** 7n + 1n, 9n), count(10n ** 7n - 1n, 9n), count(10n ** 7n, 8n)]).to.deep.equal([0, 1, 1]);
+  });
+
+  it("compares only the words, if figures are accepted", () => {
+    const count = (was: string, is: string) => findChanges([text(was)], [text(is)], undefined).length;
+    expect(count("Refund: 12.30 tUSD for 3 hours", "Refund: 9.10 tUSD for 2 hours")).to.equal(0);
+    expect(count(`Payee: 0x${"1".repeat(40)}`, `Payee: 0x${"2".repeat(40)}`)).to.equal(1);
+  });
+
+  it("leaves out the approvals", () => {
     const held = { token: CALL.to, units: 9_000_000n, symbol: "tUSD", decimalCount: 6 };
     const approval = { label: text("Allow"), to: CALL.to, data: "0x095ea7b3" };
     const steps = [approval, { label: text("Pay"), ...CALL }];
     const lines = listShown({ steps, effects: [walletEffect(held, -2_000_000n)], warnings: [text("It is final.")] });
-    expect(lines.map(({ en }) => en)).to.deep.equal(["You pay: 2.00 tUSD", "It is final.", "Pay"]);
+    expect(lines.map(({ en }) => en)).to.deep.equal([
+      "You pay: 2.00 tUSD",
+      "tUSD in your wallet: 9.00 tUSD",
+      "It is final.",
+      "Pay",
+    ]);
   });
 });
 

@@ -16,8 +16,12 @@ describe("an order that is placed", () => {
     expect(repaidRay > 0n).to.equal(true);
     const [token, asset, exchange] = [s.selling.shareToken, s.selling.asset, await s.exchange.getAddress()];
     const handedIn: SignedOrder[] = [];
+    let status: string | undefined;
     const api = {
-      request: (_method: string, _path: string, body: SignedOrder) => Promise.resolve(handedIn.push(body)),
+      request: (_method: string, _path: string, body: SignedOrder) =>
+        status === undefined
+          ? Promise.resolve(handedIn.push(body))
+          : Promise.reject(Object.assign(new Error("refused"), { facts: { status } })),
     };
     for (const [isSell, signer] of [
       [false, s.carol],
@@ -47,6 +51,12 @@ describe("an order that is placed", () => {
       const signed = signedDigest(s.domain, order as never, signature);
       expect(signed.maxPaidRay).to.equal(isSell ? undefined : repaidRay + (await s.senior.interestPerShareRay()));
       expect(await s.exchange.statusOf(order, signature, s.ethers.ZeroAddress)).to.deep.equal([0n, USD]);
+
+      // A repeated request finds the order in the book, where it may have been filled meanwhile.
+      const outcomes = [];
+      for (status of ["Filled", "Expired", undefined])
+        outcomes.push(await (steps.at(-1) as LateStep).run(signer, []).catch(({ message }: Error) => message));
+      expect(outcomes).to.deep.equal([undefined, "refused", undefined]);
     }
   });
 });

@@ -1,4 +1,4 @@
-import { sentence } from "../../../../server/actions/figures.ts";
+import { amount, sentence } from "../../../../server/actions/figures.ts";
 import {
   freezeCall,
   slashCall,
@@ -39,8 +39,8 @@ export async function proofPlan(chain: Chain, places: Places, isKeepingBounty: b
   const owed = await owedAt(chain, places);
   if (owed !== undefined) {
     const lot = { label: words.atFault(String(owed.lotId)), after: words.frozen };
-    const effects = [lot, ...(await slashEffects(chain, owed, owed.bountyTo, words))];
-    return { effects, steps: [stepOf(words.slash, slashCall(addresses, owed.lotId))] };
+    const { effects, shown } = await slashEffects(chain, owed, owed.bountyTo, words);
+    return { effects: [lot, ...effects], shown, steps: [stepOf(words.slash, slashCall(addresses, owed.lotId))] };
   }
   const stays = await staysOf(chain, places, words);
   const verdict = await verdictOn(contracts, stays);
@@ -49,10 +49,12 @@ export async function proofPlan(chain: Chain, places: Places, isKeepingBounty: b
     throw said === undefined ? verdict : new FailedAction(verdict.code, {}, said);
   }
   const bountyTo = isKeepingBounty ? account : await contracts.bonds.treasury();
+  const { effects, shown } = await slashEffects(chain, verdict, bountyTo, words);
   return {
+    shown,
     effects: [
       { label: words.atFault(String(verdict.lotId)), before: words.active, after: words.frozen, tone: "bad" },
-      ...(await slashEffects(chain, verdict, bountyTo, words)),
+      ...effects,
     ],
     warnings: [words.final],
     done: sentence(
@@ -91,7 +93,7 @@ async function slashEffects(
   slash: Slash,
   bountyTo: string,
   words: Words,
-): Promise<Effect[]> {
+): Promise<Required<Pick<Plan, "effects" | "shown">>> {
   const { operator, takenAssets, bountyAssets, injured } = slash;
   const token = contracts.classToken(addresses.asset);
   const [unit, decimals, treasury] = await Promise.all([token.symbol(), token.decimals(), contracts.bonds.treasury()]);
@@ -101,7 +103,7 @@ async function slashEffects(
     <Amount assets={assets} decimalCount={decimalCount} digitCount={digitCount} unit={unit} />
   );
   const isOwn = bountyTo.toLowerCase() === account.toLowerCase();
-  return [
+  const effects: Effect[] = [
     { label: words.itsOperator, after: <AddressText value={operator} /> },
     { label: words.taken, after: money(takenAssets), tone: "bad" },
     { label: injured === treasury ? words.toTreasury : words.toInjured, after: money(takenAssets - bountyAssets) },
@@ -110,4 +112,7 @@ async function slashEffects(
       after: money(bountyAssets),
     },
   ];
+  const taken = amount(takenAssets, { symbol: unit, decimalCount }, digitCount);
+  const line = `${words.atFault(String(slash.lotId))} · ${words.taken}: {0}`;
+  return { effects, shown: [sentence(line, line, taken)] };
 }
