@@ -84,7 +84,7 @@ export const RESULT_CASES: Record<string, (page: Page) => Promise<void>> = {
   async "is never the absence of a lot or GPU that does not exist"(page) {
     const epoch = Date.UTC(2026, 0, 20, 12) / 3_600_000;
     await page.goto(`/audit?lot=999&epoch=${epoch}&absent=0`);
-    await shown(page, "There is no lot 999");
+    await page.locator("[data-tone=bad]", { hasText: "There is no lot 999" }).waitFor(SHOWN);
     await page.goto(`/audit?lot=1&epoch=${epoch}&absent=500`);
     await shown(page, "Lot 1 has no GPU 500");
   },

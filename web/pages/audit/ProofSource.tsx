@@ -175,35 +175,37 @@ function PickHour({ begin, onAwaited, origin }: PickHourProps) {
   }, [isAsked]);
   const isAwaited = isLinked && (isLotLoading || areNamesLoading || isGetting);
   useEffect(() => onAwaited(isAwaited), [isAwaited, onAwaited]);
-  const prove = async (event: SyntheticEvent) => {
-    event.preventDefault();
-    const request = restart();
-    const fail = (reason: string | ApiProblem | undefined) => {
-      if (request.isOpen()) setFailure(reason);
-    };
-    // The form keeps what was asked, also when a newer hour is reported.
-    setLot(lotId);
-    setHour(hour);
+  /** Hands the proof to its request, or returns why there is none. */
+  const ask = async (request: ProofRequest): Promise<string | ApiProblem | undefined> => {
     const typedBoard = device === "" ? { anchor: undefined } : boardIn(device);
-    if ("fault" in typedBoard) return fail(typedBoard.fault === "digitsLost" ? words.digitsLost : words.deviceBad);
+    if ("fault" in typedBoard) return typedBoard.fault === "digitsLost" ? words.digitsLost : words.deviceBad;
     const epoch = String(epochIn(hour));
-    if (!/^\d+$/.test(epoch)) return fail(words.noReport);
-    setGetting(true);
+    if (!/^\d+$/.test(epoch)) return words.noReport;
     try {
       const example = isAsked && typed === undefined ? await exampleOf(epoch, names ?? []) : undefined;
       const askedName = example?.name ?? device;
       if (request.isOpen()) setTyped(askedName);
       const anchor = typedBoard.anchor ?? (lot && (await lastReported(epoch, lot)));
-      if (anchor === undefined) return fail(words.noneReported);
+      if (anchor === undefined) return words.noneReported;
       const proof = example?.proof ?? (await proofOf(epoch, anchor, lot?.lotId));
       const text = origin === undefined ? JSON.stringify(proof, null, 2) : proofFileText(origin, proof);
       request.take({ text, askedName });
+      return undefined;
     } catch (error) {
-      const isMissing = error instanceof ApiProblem && error.status === 404;
-      fail(isMissing ? ((await isUnreported(epoch)) ? words.noReport : words.absent) : problemOf(error as Error));
-    } finally {
-      setGetting(false);
+      if (!(error instanceof ApiProblem && error.status === 404)) return problemOf(error as Error);
+      return (await isUnreported(epoch)) ? words.noReport : words.absent;
     }
+  };
+  const prove = async (event: SyntheticEvent) => {
+    event.preventDefault();
+    const request = restart();
+    // The form keeps what was asked, also when a newer hour is reported.
+    setLot(lotId);
+    setHour(hour);
+    setGetting(true);
+    const reason = await ask(request);
+    setGetting(false);
+    if (request.isOpen()) setFailure(reason);
   };
 
   return (
