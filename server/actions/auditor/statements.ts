@@ -2,11 +2,13 @@ import { ZeroHash } from "ethers";
 
 import type { Statement } from "../../schemas/access.ts";
 import { OPINIONS, signStatement, statementCall, statementHash, type Opinion } from "../../protocol/auditStatement.ts";
+import { max, min } from "../../protocol/bigints.ts";
 import { utcText } from "../../protocol/calendar.ts";
-import { answerOrRefusal } from "../../protocol/contracts.ts";
+import { answerOr, answerOrRefusal } from "../../protocol/contracts.ts";
 import { filingAt } from "../../protocol/filingAt.ts";
 import { keccakText } from "../../protocol/keccak.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
+import { HOUR_SEC } from "../../protocol/seconds.ts";
 import { untilRead } from "../../protocol/serverLag.ts";
 import { domainOf } from "../../protocol/typed.ts";
 import { epochStartAt } from "../../protocol/units.ts";
@@ -23,10 +25,13 @@ import {
 import { textField } from "../fields.ts";
 import { sentence, time, type Figure } from "../figures.ts";
 import { payeeText } from "../lessee/payee.ts";
+import { findCreation } from "../operator/lenders.ts";
 import { folded } from "../ranks.ts";
 import { auditorRefusal } from "./role.ts";
 
 // An auditor's statements: one is signed and recorded, its text is published, and it can be withdrawn.
+
+const DAY_HOURS = 24n;
 
 const WORDS = {
   subject: { en: "Contract", ja: "対象" },
@@ -41,6 +46,10 @@ const WORDS = {
   uncheckedHead: {
     en: "Your node did not give the last hour's report, so its hash is the portal's and was not checked.",
     ja: "ノードから最後の時刻の報告を取得できなかったため、そのハッシュはポータルの値であり、確認されていません。",
+  },
+  uncheckedStart: {
+    en: "Your node did not give the facility's creation. Check yourself that it existed in the first hour.",
+    ja: "ノードから案件の作成記録を取得できませんでした。最初の時刻に案件が存在していたことを、ご自身で確認してください。",
   },
   findingsHash: { en: "Hash of the findings", ja: "所見のハッシュ" },
   sign: { en: "Sign the statement", ja: "検証報告に署名" },
@@ -70,7 +79,8 @@ export interface Stating {
 
   readonly subject: string;
   readonly subjectName: Figure;
-  readonly fromEpoch: bigint;
+  /** By default the statement covers 24 hours, or all since the subject's first hour if those are fewer. */
+  readonly fromEpoch?: bigint | undefined;
   readonly toEpoch: bigint;
   /** The hash of the last hour's report. It counts only if the node refuses to search for that report. */
   readonly headHash?: string | undefined;
@@ -84,8 +94,19 @@ export interface Stating {
 export async function planStatement(context: ActionContext, stating: Stating): Promise<Plan> {
   const { contracts, account, api } = context;
   const { statements } = contracts;
-  const { subject, fromEpoch, toEpoch, opinion, findings } = stating;
+  const { subject, toEpoch, opinion, findings } = stating;
+  const firstEpoch = await readFirstEpoch(context, subject);
+  const { fromEpoch = min(toEpoch, max(toEpoch - DAY_HOURS + 1n, firstEpoch ?? 0n)) } = stating;
   demand(fromEpoch <= toEpoch, "Config_Hours", WORDS.badHours);
+  demand(
+    fromEpoch >= (firstEpoch ?? 0n),
+    "Statement_TooEarly",
+    sentence(
+      "The subject of this statement has no history before the hour from {0}. Choose that hour or a later one as the first.",
+      "この検証報告の対象には、{0}からの1時間より前の履歴がありません。最初の時刻には、それ以降を選択してください。",
+      time(epochStartAt(firstEpoch ?? 0n)),
+    ),
+  );
   const ownHash = await reportHashOf(context, toEpoch).catch((error: unknown) => {
     const isUnreported = error instanceof Refusal && ["Statement_NoReport", "Telemetry_NotFiled"].includes(error.code);
     if (isUnreported || stating.headHash === undefined) throw error;
@@ -155,7 +176,10 @@ export async function planStatement(context: ActionContext, stating: Stating): P
         { label: WORDS.findingsHash, after: statement.findingsHash },
       ),
     ],
-    warnings: ownHash === undefined ? [WORDS.uncheckedHead] : [],
+    warnings: [
+      ...(ownHash === undefined ? [WORDS.uncheckedHead] : []),
+      ...(firstEpoch === undefined ? [WORDS.uncheckedStart] : []),
+    ],
     preview: { statementHash: hash, ...statement, opinion },
     outcome: () => ({ statementHash: hash }),
   };
@@ -175,6 +199,16 @@ export async function publishFindings(api: PortalApi, text: string, patienceMs?:
     { error: mayPass },
     patienceMs,
   );
+}
+
+/** The hour in which a facility was created, or else the first reported one. Undefined if the node does not tell. */
+async function readFirstEpoch(context: ActionContext, subject: string): Promise<bigint | undefined> {
+  const { facilities, telemetry } = context.contracts;
+  if (!(await facilities.isFacility(subject))) return await answerOr(telemetry.startEpoch(), 0n);
+  const block = await findCreation(context, subject)
+    .then(({ blockNumber }) => context.provider.getBlock(blockNumber))
+    .catch(() => null);
+  return block === null ? undefined : BigInt(Math.floor(block.timestamp / HOUR_SEC));
 }
 
 /** The hash of an hour's report, or of its skip, from the chain's own events. */

@@ -124,7 +124,11 @@ export function auditorCommand(): Command {
     .requiredOption(...FINDINGS)
     .option(...INVOICES)
     .option("--out <folder>", "with --invoices: folder for the whole text; its hash is the file's name", "evidence")
-    .option("--from <hour>", "first hour in UTC, as 2026-01-01T00:00; default: 23 hours before the last", hourIn)
+    .option(
+      "--from <hour>",
+      "first hour in UTC, as 2026-01-01T00:00; default: 23 hours before the last, or the subject's first",
+      hourIn,
+    )
     .option("--to <hour>", "last hour in UTC; default: the newest that is reported", hourIn);
   reading("statements", "list the recorded statements with their texts", listStatements);
   reading("publish", "publish the text of a statement that is recorded already", publishText).requiredOption(

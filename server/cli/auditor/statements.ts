@@ -19,8 +19,6 @@ import { facilityNamed, openApi, type ApiOptions } from "./portalApi.ts";
 
 // The verbs of `rackbond auditor` that record, publish and list statements.
 
-const DAY_HOURS = 24n;
-
 export interface StatementOptions extends SendingOptions, ApiOptions {
   readonly subject: string;
   readonly from?: bigint;
@@ -42,8 +40,7 @@ export async function recordStatement(context: VerbContext, options: StatementOp
   const contract = given === "telemetry" || given === "vault" ? deployment.addresses[given] : undefined;
   const subject = contract ?? (await checkedFacility(context, (await facilityNamed(api, given)).address, given));
   const toEpoch = options.to ?? pinned(context, "toEpoch", await contracts.telemetry.lastEpoch());
-  const fromEpoch = options.from ?? toEpoch - DAY_HOURS + 1n;
-  const stating = { subject, subjectName: subject, fromEpoch, toEpoch, opinion, findings: written };
+  const stating = { subject, subjectName: subject, fromEpoch: options.from, toEpoch, opinion, findings: written };
   if (invoiceFiles === undefined) return await context.carryOut(() => planStatement(context, stating));
 
   const findings = await findingsWithCosts(context, stating, invoiceFiles);

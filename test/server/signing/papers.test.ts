@@ -257,6 +257,34 @@ describe("papers that are signed beside a false portal", () => {
       expect(effects[0]!.after).to.include({ en: `facility Rackbond One, ${s.facility}` });
     });
 
+    it("is refused if it begins before its subject existed", async () => {
+      const { telemetry, facilities } = s.contracts;
+      const [created] = await facilities.queryFilter(facilities.filters.FacilityCreated(s.facility));
+      const createdEpoch = BigInt((await created!.getBlock()).timestamp) / 3600n;
+      const stating = {
+        subjectName: "",
+        toEpoch: await telemetry.lastEpoch(),
+        findings: "None.",
+        opinion: "adverse",
+      } as const;
+      for (const [subject, firstEpoch] of [
+        [s.facility, createdEpoch],
+        [s.deployment.addresses.telemetry, await telemetry.startEpoch()],
+      ] as const) {
+        const plan = (fromEpoch: bigint) =>
+          planStatement(contextOf(s.cast.auditor.address), { ...stating, subject, fromEpoch });
+        expect((await plan(firstEpoch)).warnings).to.deep.equal([]);
+        for (const fromEpoch of [firstEpoch - 1n, -5n])
+          expect(await plan(fromEpoch).catch((error: unknown) => error)).to.include({ code: "Statement_TooEarly" });
+      }
+      await expectRefused(
+        s.cast.auditor,
+        `${STATE} ${s.facility} --from 2001-01-01T00:00`,
+        {},
+        "has no history before",
+      );
+    });
+
     it("names the chain's report, and not the portal's", async () => {
       const { telemetry } = s.contracts;
       const toEpoch = await telemetry.lastEpoch();

@@ -4,7 +4,9 @@ import { useRef, useState } from "react";
 import type { ActionContext } from "../../../server/actions/action.ts";
 import { MAX_FINDINGS_LENGTH } from "../../../server/schemas/papers.ts";
 import { OPINIONS, type Opinion } from "../../../server/protocol/auditStatement.ts";
+import { max } from "../../../server/protocol/bigints.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
+import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { fetchAnswer, useApiQuery, useWholeList } from "../../api/api.tsx";
@@ -39,7 +41,8 @@ export function StatementForm() {
   ];
   const subject = chosen ?? subjects[0]?.value ?? "";
   const toHour = to || (lastEpoch === null ? "" : hourText(BigInt(lastEpoch)));
-  const fromHour = from || (lastEpoch === null ? "" : hourText(BigInt(lastEpoch) - 23n));
+  const createdEpoch = BigInt(facilities.find(({ address }) => address === subject)?.createdAt ?? 0) / BigInt(HOUR_SEC);
+  const fromHour = from || (lastEpoch === null ? "" : hourText(max(BigInt(lastEpoch) - 23n, createdEpoch)));
   const isTooLong = findings.length > MAX_FINDINGS_LENGTH;
   const isWhole = subject !== "" && toHour !== "" && fromHour !== "" && findings.trim() !== "" && !isTooLong;
 
