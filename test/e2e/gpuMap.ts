@@ -18,7 +18,7 @@ export async function proveFromMap(page: Page, facility: string): Promise<void> 
   // This fails if the cells have more than one tab stop.
   await page.locator("#gpus .gpu-cell[tabindex='0']").focus();
   for (const key of ["Home", "ArrowDown", "ArrowRight", "ArrowUp"]) await page.keyboard.press(key);
-  expect(await page.locator(".gpu-reading h3").innerText()).to.equal("GPU 2");
+  expect(await page.locator(".gpu-reading h3").innerText()).to.equal("GPU 1");
   await page.keyboard.press("Enter");
   await shown(page, "GPU 1 of lot 1,");
   await page.locator("[data-tone=good]").waitFor(SHOWN);

@@ -548,14 +548,14 @@ describe("the figures that a page draws", function () {
     checkGpu(
       "have a GPU's row, and what is left for the others",
       {},
-      "| GPU 1 · host 1 |",
+      "| GPU 0 · host 1 |",
       "| 5.0 | 5.0 | 5 h | Jan 1, 1970 | 3 | 3 | 666 | None found | 28.5 | 1.5 | 15 | 15 |",
     );
     checkGpu("mark a row that is partly known", partial, "| 2.0 | some hours not known | 0.0 | None |");
     checkGpu(
       "mark a GPU that was taken out",
       { gpu: { untilAt: String(DAY_SEC) } },
-      "Former GPU 1",
+      "Former GPU 0",
       "Taken out on Jan 2, 1970",
     );
     checkGpu("have no load of a sealed one", { lives: ["ss"] }, "| None | Sealed: ask");

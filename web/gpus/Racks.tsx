@@ -137,7 +137,7 @@ export function Racks(props: RacksProps) {
         : isByLot && kind === "absent"
           ? `${words.reported} ${texts.reported}`
           : legend[kind];
-    const label = [words.lot(lot.lotId), ...(index === undefined ? [] : [`GPU ${index + 1}`]), state].join(" · ");
+    const label = [words.lot(lot.lotId), ...(index === undefined ? [] : [`GPU ${index}`]), state].join(" · ");
     const shared = {
       className: "gpu-cell",
       "data-kind": kind,

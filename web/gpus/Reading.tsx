@@ -79,7 +79,7 @@ export function Reading({ cell, report, isEfficiency, onOpen, hasProofButton }: 
   return (
     <div className="gpu-reading">
       <div>
-        <h3>{isLot ? words.lot(lot.lotId) : `GPU ${index + 1}`}</h3>
+        <h3>{isLot ? words.lot(lot.lotId) : `GPU ${index}`}</h3>
         <small>
           {isLot ? lot.modelName : words.lot(lot.lotId)}
           {leaf !== undefined && `${words.host(leaf.nodeId)} · ${shortHex(leaf.device.deviceId)}`}

@@ -18,9 +18,11 @@ import { saveFile } from "../../../save.ts";
 import { partsWords } from "../../../words/parts.ts";
 import { usePayout } from "./texts.tsx";
 import { SAMPLE_COUNT, type Sample } from "./useSample.ts";
+import { useErrorText } from "../../../components/useErrorText.ts";
 
 /** The ways to check what this page has not: a sample here, every hour by the command, and the working papers. */
 export function Rest({ spans, sample }: { spans: readonly LotSpan[]; sample: Sample }) {
+  const errorText = useErrorText();
   const { facility, check, words } = usePayout();
   const parts = useWords(partsWords);
   const { origin } = location;
@@ -63,7 +65,7 @@ export function Rest({ spans, sample }: { spans: readonly LotSpan[]; sample: Sam
         </button>
         {papers.error && (
           <p className="bad" role="alert">
-            {words.noPapers} {papers.error.message}
+            {words.noPapers} {errorText(papers.error)}
           </p>
         )}
       </div>
@@ -112,7 +114,7 @@ function Hours({ hours }: { hours: readonly CheckedHour[] }) {
     <ul className="payout-hours">
       {hours.map(({ drawIndex, lotId, epoch, deviceIndex, deviceId, result, fault }) => {
         const which = deviceId === undefined ? `absent=${deviceIndex}` : `device=${deviceId}`;
-        const name = words.drawnHour(deviceIndex + 1, String(lotId), epochText(epoch, language));
+        const name = words.drawnHour(deviceIndex, String(lotId), epochText(epoch, language));
         return (
           <li key={drawIndex}>
             {result === "open" ? name : <Link href={`/audit?lot=${lotId}&epoch=${epoch}&${which}`}>{name}</Link>}{" "}

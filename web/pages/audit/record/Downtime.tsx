@@ -74,8 +74,8 @@ export function Downtime({ record, chosenId, onChoose }: DowntimeProps) {
                   data-kind={isWorst ? "worst" : hasOutage ? "some" : "none"}
                   data-moved={movedToNodeId !== undefined}
                   aria-current={deviceId === chosenId}
-                  aria-label={words.cell(deviceIndex + 1, down(downSec))}
-                  title={words.cell(deviceIndex + 1, down(downSec))}
+                  aria-label={words.cell(deviceIndex, down(downSec))}
+                  title={words.cell(deviceIndex, down(downSec))}
                   onClick={() => onChoose({ deviceId })}
                 >
                   {down(downSec)}

@@ -72,7 +72,7 @@ export function GpuRows({ record, period, gpu, otherLots = [], choice, isPinned 
     toggle.current?.focus({ preventScroll: true });
     toggle.current?.scrollIntoView({ block: "center" });
   }, [choice]);
-  const title = untilAt === null ? words.gpuName(deviceIndex + 1) : words.formerGpu(deviceIndex + 1);
+  const title = untilAt === null ? words.gpuName(deviceIndex) : words.formerGpu(deviceIndex);
   const others = otherLots.filter((lot) => lot.deviceId === deviceId);
   return (
     <>
