@@ -1,4 +1,6 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
 import type { Page, Route } from "playwright-core";
 import { expect } from "chai";
 import { Wallet, id } from "ethers";
@@ -86,8 +88,20 @@ describe("an auditor", function () {
     await verdict("good");
     const { registry } = stage.job.program.contracts;
     const { costAssets } = await registry.lot(lotId);
-    const buffer = Buffer.from(`lot,invoice,amount\n${lotId},A-1,${formatAssets(costAssets, 6)}\n`);
-    await page.locator("input[type=file][multiple]").setInputFiles({ name: "list.csv", mimeType: "text/csv", buffer });
+    const list = join(stage.folder, "invoices.csv");
+    const chooseList = async (title: string, currency: string) => {
+      writeFileSync(list, `lot,invoice,amount,${title}\n${lotId},A-1,${formatAssets(costAssets, 6)},${currency}\n`);
+      await page.locator("input[type=file][multiple]").setInputFiles(list);
+    };
+    // The same file is corrected and chosen again each time.
+    for (const title of ["Currency Key", "Invoice Ccy", "Curr Code", "unit"]) {
+      await chooseList(title, "HUF");
+      await page.getByRole("button", { name: "Preview and attest" }).click();
+      expect(await page.getByRole("dialog").getByRole("alert").innerText()).to.contain(`${title} has "HUF"`);
+      await page.keyboard.press("Escape");
+      await page.getByRole("dialog").waitFor({ state: "detached" });
+    }
+    await chooseList("unit", "");
     await page.getByRole("button", { name: "Preview and attest" }).click();
     await confirmAll(page);
     await page.getByText(`You attested lot ${lotId}`).waitFor();
@@ -96,6 +110,28 @@ describe("an auditor", function () {
     const evidence = (await saved("Save the evidence file")).toString();
     expect([auditor, evidenceHash]).to.deep.equal([visitor.account, id(evidence)]);
     expect(evidence).to.contain(`"invoicedAssets":"${costAssets}"`);
+    await page.reload();
+    expect((await saved(`Save the file of lot ${lotId}`)).toString()).to.equal(evidence);
+  });
+
+  it("is not asked to connect while the wallet of the last visit reconnects", async () => {
+    const slowly = (route: Route) => setTimeout(1500).then(() => route.fallback());
+    await page.route(/\/v1\/chain$/, slowly, { times: 1 });
+    await page.goto("/profile");
+    const shown = page
+      .getByText(/Connect (a )?wallet/)
+      .or(page.getByTestId("wallet"))
+      .first();
+    expect(await shown.innerText()).not.to.contain("Connect");
+  });
+
+  it("reads a sentence about an id that is not valid", async () => {
+    for (const path of ["/operator/register?lot=abc", "/facilities/xyz", "/compute/series/abc"]) {
+      await page.goto(path);
+      expect(await page.locator("main").getByRole("alert").innerText())
+        .to.contain("Check the link")
+        .and.not.match(/pattern|params/);
+    }
   });
 
   it("finds a copy of one of its boards, sees whom the proof punishes, and sends it without taking the bounty", async () => {

@@ -129,6 +129,10 @@ describe("an auditor's invoices", () => {
       ["lot;invoice;amount", `4;A;1.200,50 ${currency}`],
       ["lot,invoice,amount,Currency Key", `4,A,1200.50,${currency}`],
       ["lot,invoice,amount,Field 7", `4,A,1200.50,${currency}`],
+      ...["Invoice Ccy", "Curr Code", "unit"].map((title) => [
+        `lot,invoice,amount,${title}`,
+        `4,A,1200.50,${currency}`,
+      ]),
       [`All amounts in ${currency}`, "lot,invoice,amount", "4,A,1200.50"],
       [`Currency:,${currency}`, "lot,invoice,amount", "4,A,1200.50"],
       [`仕入一覧（単位：${currency}）`, "lot,invoice,amount", "4,A,1200.50"],

@@ -14,6 +14,7 @@ import { saveFile } from "../../../save.ts";
 import { areTooLarge, invoiceFilesOf, InvoicesField } from "../InvoicesField.tsx";
 import { Notice } from "../Notice.tsx";
 import { attestWords } from "./attestWords.ts";
+import { keepEvidence } from "./keptEvidence.ts";
 
 interface AttestFormProps {
   lot: LotDetail;
@@ -42,7 +43,10 @@ export function AttestForm({ lot, listed, boards }: AttestFormProps) {
       invoiceFiles: await invoiceFilesOf(invoices),
     };
     const { evidence, evidenceHash, ...plan } = await planInventory(context, inventory);
-    return { plan, file: new File([evidence], `${evidenceHash}.ndjson`) };
+    const file = new File([evidence], `${evidenceHash}.ndjson`);
+    // The page may be gone by the time that the attestation is in a block.
+    await keepEvidence({ lotId: lot.lotId, evidenceHash, file });
+    return { plan, file };
   };
   const saving = (file: File, size = "sm") => (
     <Button size={size} onClick={() => saveFile(file)}>

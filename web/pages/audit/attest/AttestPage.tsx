@@ -15,6 +15,7 @@ import { PageHead } from "../../../components/PageHead.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { useDemo } from "../../../demo/useDemo.ts";
+import { describeError } from "../../../errorText.ts";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { saveFile } from "../../../save.ts";
@@ -23,6 +24,7 @@ import { MAX_UNATTESTED_COUNT, useComputed, useLiveLots } from "../computed.ts";
 import { Notice } from "../Notice.tsx";
 import { attestWords } from "./attestWords.ts";
 import { Compared } from "./Compared.tsx";
+import { EvidenceFiles } from "./EvidenceFiles.tsx";
 
 /** The auditor's file: its boards, or why it cannot be read. `readCount` tells it from the files before. */
 type Listed = { readonly name: string; readonly readCount: number } & Read;
@@ -37,6 +39,7 @@ export default function AttestPage() {
       <Answered of={useLiveLots()} empty={<Empty title={words.noLots}>{words.noLotsHint}</Empty>}>
         {(lots) => <Inventory lots={lots} />}
       </Answered>
+      <EvidenceFiles />
     </>
   );
 }
@@ -162,6 +165,6 @@ async function boardsIn(file: File): Promise<Read> {
     const boards = readInventory(new Uint8Array(await file.arrayBuffer()), (titles) => unusedColumns.push(...titles));
     return { boards, unusedColumns };
   } catch (error) {
-    return { fault: error instanceof FileFault ? error.in(file.name) : String(error) };
+    return { fault: error instanceof FileFault ? error.in(file.name) : describeError(error).en };
   }
 }

@@ -51,6 +51,10 @@ export const attestWords = withLabels({
     daysBad: (most: string) => `Enter a whole number from 1 to ${most}`,
     attest: "Preview and attest",
     save: "Save the evidence file",
+    keptTitle: "Evidence of your attestations",
+    keptLead:
+      "Only this browser has these files, until its data is cleared. Save them, because the chain has only their hashes.",
+    saveOf: (lot: string) => `Save the file of lot ${lot}`,
     useDemo: "Use the demo's inventory",
     saveDemo: "Download it",
     attested: (lot: string) => `You attested lot ${lot}`,
@@ -107,6 +111,10 @@ export const attestWords = withLabels({
     daysBad: (most: string) => `1から${most}までの整数を入力してください`,
     attest: "プレビュー・証明",
     save: "証拠ファイルを保存",
+    keptTitle: "証明の証拠ファイル",
+    keptLead:
+      "これらのファイルはこのブラウザにだけあり、データを消去すると失われます。チェーンにはハッシュしかないため、保存してください。",
+    saveOf: (lot: string) => `ロット${lot}のファイルを保存`,
     useDemo: "デモの棚卸表を使用",
     saveDemo: "ダウンロード",
     attested: (lot) => `ロット${lot}の実在を証明しました`,
