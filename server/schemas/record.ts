@@ -248,3 +248,8 @@ export type LotRecord = Static<typeof RecordSchema>;
 export type RecordRow = Static<typeof RecordRowSchema>;
 export type RecordRows = Static<typeof RecordRowsSchema>;
 export type RecordQuery = Static<typeof RecordQuerySchema>;
+
+/** The rows of a file by month. With the rows of each GPU's whole record, a column would add up to twice its total. */
+export function keepMonths(rows: readonly RecordRow[]): RecordRow[] {
+  return rows.filter(({ month }) => month !== null);
+}

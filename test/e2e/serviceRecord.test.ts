@@ -86,9 +86,7 @@ describe("a lot's service record", function () {
     const download = page.waitForEvent("download");
     await page.getByRole("button", { name: /Excel/ }).click();
     const [titles, ...lines] = await readSheet(readFileSync(await (await download).path()));
-    const saved = lines
-      .filter((line) => line[titles!.indexOf("Month")] === null)
-      .map((line) => COLUMNS.map((title) => line[titles!.indexOf(title)] ?? 0));
+    const saved = lines.map((line) => COLUMNS.map((title) => line[titles!.indexOf(title)] ?? 0));
     expect(saved.map(round)).to.deep.equal(shown);
   });
 
@@ -304,7 +302,7 @@ describe("a lot's service record", function () {
     await page.getByText("These are the 6 of 1,250 hosts with the most downtime").waitFor();
     await page.getByRole("button", { name: "Show more of the other 9,992 GPUs" }).click();
     await page.getByRole("button", { name: "Next", exact: true }).click();
-    await page.getByRole("button", { name: "Months of GPU 100" }).waitFor();
+    await page.getByRole("button", { name: "Months of GPU 99" }).waitFor();
     await page.getByText("Page 2 of 200").waitFor();
     expect(await rows("gpu").count()).to.equal(50);
     expect([...new Set(asked)]).to.deep.equal([null, "50"]);

@@ -224,7 +224,7 @@ describe("a running network against which a stranger makes five moves at once", 
     );
     expect([refused.eventCount > 0, refused.resultCount > 0]).to.deep.equal([true, true]);
     await until(() => lineCounts.length > 0, "a service record", POLLING);
-    expect(Math.min(...lineCounts)).to.be.above(13 * RECORD_GPU_COUNT);
+    expect(Math.min(...lineCounts)).to.be.above(12 * RECORD_GPU_COUNT);
     expect(oracles.endings()).to.deep.equal([]);
   });
 

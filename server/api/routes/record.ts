@@ -1,6 +1,7 @@
 import type { Sources } from "../../readmodel/readmodel.ts";
 import { LotParamsSchema, NoQuerySchema } from "../../schemas/api.ts";
-import { RecordQuerySchema, RecordRowsSchema, RecordSchema } from "../../schemas/record.ts";
+import { keepMonths, RecordQuerySchema, RecordRowsSchema, RecordSchema } from "../../schemas/record.ts";
+import { formOf } from "../answering.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { unknown } from "../problems.ts";
@@ -37,18 +38,21 @@ export function recordRoutes(app: Api, sources: Pick<Sources, "record" | "record
         operationId: "listRecordRows",
         summary: "The service record of each GPU of a lot, the most downtime first",
         description:
-          "`sort` puts the largest figure first, or the lowest index, and `isReversed` turns that round. With `hasMonths=true`, a GPU's months follow its row, and a page can have fewer GPUs than `limit`. As CSV, that is the file of `rackbond audit --record`.",
+          "`sort` puts the largest figure first, or the lowest index, and `isReversed` turns that round. With `hasMonths=true`, a GPU's months follow its row, and a page can have fewer GPUs than `limit`. A CSV file or workbook then has only the months, so that its columns add up; the CSV is the file of `rackbond audit --record`.",
         tags: ["lots"],
         params: LotParamsSchema,
         querystring: RecordQuerySchema,
         response: answers({ 200: RecordRowsSchema }, 404),
       },
     },
-    async ({ params, query }) => {
+    async (request) => {
+      const { params, query } = request;
       const lotId = numberOf(params.lotId, "lotId");
       const rows = await sources.recordRows(lotId, query);
       if (rows === undefined) throw unknown("Lot", { lotId });
-      return rows;
+      return query.hasMonths === "true" && formOf(request) !== "json"
+        ? { ...rows, items: keepMonths(rows.items) }
+        : rows;
     },
   );
 }

@@ -38,6 +38,7 @@ import {
   type Table,
 } from "./record.ts";
 import { describeUnopened, disputeLines, sealedLines, writingOpened } from "./sealed.ts";
+import { keepMonths } from "../../schemas/record.ts";
 
 /** The parameters of an audit. */
 export interface AuditRequest extends Pick<AuditOptions, "viewingKeys" | "onOpened"> {
@@ -154,9 +155,10 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
     if (recomputing !== undefined && differences.length === 0) {
       const { served, save } = request.record!;
       const own = recomputing.tabulateWhole();
-      save(own.rows);
+      const months = keepMonths(own.rows);
+      save(months);
       record = {
-        rowCount: own.rows.length,
+        rowCount: months.length,
         ...describeExtent(own.record),
         served: served ? describeExtent(served.record) : null,
       };

@@ -228,8 +228,16 @@ describe("the service record of a lot, from scrapes to the audit", () => {
   it("is saved by the audit exactly as the route gives it", async () => {
     const { code, out, said, saved } = await audit(1);
     expect(code, out + said).to.equal(0);
-    expect(out).to.contain("saved 26 rows").and.contain("compared with the hours that the server's record has");
     expect(saved).to.equal(await readCsv(1));
+    const [titles, ...rows] = saved!
+      .trim()
+      .split("\r\n")
+      .map((line) => line.split(","));
+    const availableSec = rows.reduce((sum, row) => sum + Number(row[titles!.indexOf("service.availableSec")]), 0);
+    expect(String(availableSec)).to.equal((await get<LotRecord>("1/record")).total.service!.availableSec);
+    expect(out)
+      .to.contain(`saved ${rows.length} rows`)
+      .and.contain("compared with the hours that the server's record has");
   });
 
   it("shows a sealed lot's load nowhere, although the server and the auditor have its keys", async () => {

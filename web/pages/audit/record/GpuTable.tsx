@@ -71,7 +71,11 @@ export function GpuTable({ record, period, choice, children }: GpuTableProps) {
             {words.recompute}
             <Glyph name="arrow" />
           </a>
-          <TableLink href={hrefOf("/v1/lots/:lotId/record/gpus", { params, query: { hasMonths: "true" } })} />
+          <TableLink href={hrefOf("/v1/lots/:lotId/record/gpus", { params })} />
+          <TableLink
+            label={words.byMonth}
+            href={hrefOf("/v1/lots/:lotId/record/gpus", { params, query: { hasMonths: "true" } })}
+          />
         </>
       }
     >

@@ -99,6 +99,7 @@ export const serviceWords = withLabels({
       "An hour at half load counts as half an hour. Compute hours per MWh include the energy of hosts and cooling. They depend on the work that a GPU was given, so a low figure need not mean wear.",
     tableLeadSealed: "An outage is a run of whole hours without service. Shorter stops count only in the hours down.",
     recompute: "Recompute it",
+    byMonth: "By month",
     columns: {
       index: "GPU",
       available: "Hours in service",
@@ -259,6 +260,7 @@ export const serviceWords = withLabels({
       "負荷50%の1時間は、演算時間0.5時間と数えます。電力効率にはホストと冷却の電力量を含みます。処理内容に左右されるため、低くても劣化しているとは限りません。",
     tableLeadSealed: "連続停止は、1時間を通した停止が続いた期間です。それより短い停止は、停止時間にだけ含まれます。",
     recompute: "再計算の方法",
+    byMonth: "月別",
     columns: {
       index: "GPU",
       available: "稼働時間",
