@@ -216,7 +216,7 @@ describe("an operator's own loan", function () {
     expect(await figureOf(page, "Can be paid off from")).to.equal(promised.payOffDay);
     const facility = await contracts().registry.lienHolder(lotId);
     const refusal = await answerOrRefusal(contracts().facility(facility).redemptionAssets());
-    expect(refusal).to.have.nested.property("facts.callableAt", BigInt(dayAtOf(promised.payOffDay) + DAY_SEC / 2));
+    expect(refusal).to.have.nested.property("facts.callableAt", String(dayAtOf(promised.payOffDay) + DAY_SEC / 2));
     await press(page, "Pay off the loan");
     await page.getByRole("dialog").getByText("The facility can be repaid early from").waitFor();
     await page.getByRole("button", { name: "Not now" }).click();
