@@ -3,8 +3,8 @@ import { BrowserProvider, toBeHex, type TransactionRequest } from "ethers";
 import { network } from "hardhat";
 import { FailedAction } from "../../web/wallet/chain.ts";
 import type { Eip1193Provider } from "../../web/wallet/eip1193.ts";
-import { untilMined, type Sent } from "../../web/wallet/following.ts";
-import { WalletSigner } from "../../web/wallet/walletSigner.ts";
+import { untilMined } from "../../web/wallet/following.ts";
+import { WalletSigner, type Sent } from "../../web/wallet/walletSigner.ts";
 import { RpcError } from "./metaMask.ts";
 
 // Transactions wait in the node's pool until a test mines them. The wallet replaces them there, as "speed up" and

@@ -4,19 +4,10 @@ import { hasInnerFailure, isContractCode } from "../../server/protocol/safe.ts";
 import { FailedAction } from "./chain.ts";
 import { findOwnTransactions } from "./ownTransactions.ts";
 import { walletFaultOf } from "./walletFault.ts";
+import type { Sent } from "./walletSigner.ts";
 
 // Follows a transaction until it has an outcome. A wallet's "speed up" and "cancel" send another transaction with the
 // same account and nonce, so the first hash may never get into a block.
-
-/** What a wallet sent. `nonce` is the least one that the wallet can have used. */
-export type Sent = Pick<TransactionResponse, "from" | "to" | "data" | "value" | "nonce"> & {
-  /** Undefined if the wallet's answer was lost. Only the blocks can then show whether it sent anything. */
-  readonly hash?: string;
-  /** The newest block before the wallet's prompt. */
-  readonly sentBlock?: number;
-  /** The newest block at the first look after the wallet's answer. It is kept here for a later wait. */
-  answeredBlock?: number;
-};
 
 /** How often the node is asked, and how long it may fail in a row before the visitor is told. */
 const PATIENT = { pollMs: 1000, patienceMs: 60_000 };

@@ -8,8 +8,17 @@ import {
 import { demandSize, gasLimitOn } from "../../server/protocol/gasLimit.ts";
 import { mayFollowBroadcast, type RpcError } from "../../server/protocol/nodeError.ts";
 import { isContractCode } from "../../server/protocol/safe.ts";
-import type { Sent } from "./following.ts";
 import { nodeErrorIn, walletFaultOf, WalletProblem } from "./walletFault.ts";
+
+/** What a wallet sent. `nonce` is the least one that the wallet can have used. */
+export type Sent = Pick<TransactionResponse, "from" | "to" | "data" | "value" | "nonce"> & {
+  /** Undefined if the wallet's answer was lost. Only the blocks can then show whether it sent anything. */
+  readonly hash?: string;
+  /** The newest block before the wallet's prompt. */
+  readonly sentBlock?: number;
+  /** The newest block at the first look after the wallet's answer. It is kept here for a later wait. */
+  answeredBlock?: number;
+};
 
 /** The wallet failed, but may have sent this. */
 class Unconfirmed extends WalletProblem {
