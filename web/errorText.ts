@@ -53,7 +53,7 @@ export function describeError(error: unknown): ErrorText {
   if (error instanceof Error && "shortMessage" in error)
     return BAD_VALUE_CODES.includes(code ?? "") ? ERROR_TEXTS.badValue : ERROR_TEXTS.nodeFailed;
   if (name === "Refusal") {
-    const texts = Object.entries(facts ?? {}).map(([key, value]): [string, string] => [key, String(value)]);
+    const texts = Object.entries<unknown>(facts ?? {}).map(([key, value]): [string, string] => [key, String(value)]);
     return describeProblem({ code: code!, detail: message!, facts: Object.fromEntries(texts) });
   }
   const text = message ?? String(error);
