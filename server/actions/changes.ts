@@ -22,7 +22,7 @@ export interface Change {
 }
 
 /** Figures and times may follow the clock for this long. After that, a preview that depends on it is shown again. */
-const DRIFT_SEC = 300;
+export const DRIFT_SEC = 300;
 /** A command's plan is about this old when its question is put. */
 const PLANNING_SEC = 30n;
 /** An auction's price falls by less than itself in 30 days. */

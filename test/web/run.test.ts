@@ -6,7 +6,7 @@ import { promptsOf } from "../../web/action/prompts.ts";
 import { goOn, type Run, type Running } from "../../web/action/run.ts";
 import type { ActionStep } from "../../web/saved/deferred.ts";
 import { checkExecution } from "../../web/saved/resuming.ts";
-import { isOpen, repeatedBy, savedActionsIn } from "../../web/saved/savedActions.ts";
+import { repeatedBy, savedActionsIn } from "../../web/saved/savedActions.ts";
 import { batchingOf } from "../../web/wallet/batches.ts";
 import { failureOf, openChain } from "../../web/wallet/chain.ts";
 import type { Eip1193Provider } from "../../web/wallet/eip1193.ts";
@@ -230,17 +230,17 @@ describe("portal: sending the steps of an action", () => {
     expect([await outcome(), await paid()]).to.deep.equal(["Wallet_Unconfirmed", 1]);
   });
 
-  it("lets the list of saved actions find a payment whose dialog was closed", async () => {
-    const { chain, store, outcome } = await paying([1], { blockMs: 0 }, (ask) => async (asked) => {
-      const answer = await ask(asked);
-      if (asked.method === "eth_sendTransaction") throw new Error("Failed to fetch");
-      return answer;
+  for (const [what, habits, left] of [
+    ["a payment", {}, "Pay 2"],
+    ["a batch", BATCHES, undefined],
+  ] as const)
+    it(`lets the saved actions find ${what} whose page was closed, and name the steps that are left`, async () => {
+      const { chain, run, store, outcome } = await paying([1, 2], { ...habits, blockMs: 0 });
+      await outcome({ store: { ...store, remove: () => undefined }, isLeft: () => run.doneCount > 0 });
+      await checkExecution({ ...chain, store, api: undefined as never }, store.all()[0]!, "");
+      const { steps, doneCount } = store.all()[0]!;
+      expect([doneCount, steps[1]]).to.deep.equal([1, left && { kind: "left", label: left }]);
     });
-    await outcome({ store: { ...store, remove: () => undefined } });
-    expect(store.all().map(isOpen)).to.deep.equal([true]);
-    await checkExecution({ ...chain, store, api: undefined as never }, store.all()[0]!, "");
-    expect(store.all().map(isOpen)).to.deep.equal([false]);
-  });
 
   it("lists nothing as open after a rejection", async () => {
     const { wallet, store, outcome } = await paying([1]);

@@ -36,6 +36,7 @@ const usualScene = () => ({
   /** The step after these is sent, but its answer is lost. Searches then end with these failures, and then find it. */
   searches: undefined as string[] | undefined,
   nonce: 0,
+  at: 1_800_000_000,
   onStep: undefined as (() => void) | undefined,
   planning: {} as object,
   running: undefined as Running | undefined,
@@ -125,7 +126,7 @@ describe("portal: the stages of an action's dialog", () => {
       provider: {
         getNetwork: () => Promise.resolve(),
         getBlockNumber: () => Promise.resolve(9),
-        getBlock: () => Promise.resolve({ number: 9, hash: "0x09", timestamp: 1_800_000_000 }),
+        getBlock: () => Promise.resolve({ number: 9, hash: "0x09", timestamp: scene.at }),
         getTransactionCount: () => Promise.resolve(scene.nonce),
       },
       signer: { isContract: () => Promise.resolve(scene.isContract) },
@@ -207,14 +208,16 @@ describe("portal: the stages of an action's dialog", () => {
     ]);
   });
 
-  it("lets the visitor accept figures that move, but no new words", async () => {
+  it("lets the visitor accept figures that move, but no new words, and not for long", async () => {
     const stages = [];
     for (const more of [[], ["The price is far from the value."]]) {
       const { confirmed } = await opened({ plan: owing("3.00 tUSD") });
       scene.plan = owing("2.00 tUSD", ...more);
       stages.push(await confirmed(true));
     }
-    expect(stages).to.deep.equal(["done", "planned"]);
+    const late = await opened({ plan: owing("3.00 tUSD") });
+    Object.assign(scene, { plan: owing("2.00 tUSD"), at: scene.at + 301 });
+    expect([...stages, await late.confirmed(true)]).to.deep.equal(["done", "planned", "planned"]);
   });
 
   it("checks again before it goes on after a rejection", async () => {
@@ -246,6 +249,25 @@ describe("portal: the stages of an action's dialog", () => {
       expect(scene.said).to.deep.equal(["First"]);
     }
     expect(stages).to.deep.equal(["doubted Not_Own after 1", "doubted after 1", "planned after 0"]);
+  });
+
+  it("checks again before a payment whose approval took long", async () => {
+    const { now: realNow } = Date;
+    const { confirmed } = await opened({ plan: owing("3.00 tUSD") });
+    scene.onStep = () => {
+      scene.plan = owing("nothing is owed");
+      Date.now = () => realNow() + 301_000;
+    };
+    const ending = await confirmed().finally(() => (Date.now = realNow));
+    expect([ending, scene.said]).to.deep.equal(["planned", ["Approve"]]);
+  });
+
+  it("shows the new figures of what is left, if the action stopped long ago", async () => {
+    const labels = ["First", "Second"];
+    const { confirmed } = await opened({ labels, plan: owing("3.00 tUSD"), minedCount: 1, code: "Wallet_Declined" });
+    await confirmed();
+    Object.assign(scene, { labels: ["Second"], plan: owing("2.00 tUSD"), at: scene.at + 301, minedCount: Infinity });
+    expect([await confirmed(), scene.said]).to.deep.equal(["planned", ["First"]]);
   });
 
   it("does not pay if another tab has confirmed an action during its approval", async () => {

@@ -25,7 +25,7 @@ import { Halted } from "./Halted.tsx";
 import { useLabels } from "./labels.ts";
 import { Preview } from "./Preview.tsx";
 import { slowWords } from "./slowWords.ts";
-import { useAction, type Stage } from "./useAction.ts";
+import { PARTLY_DONE, useAction, type Stage } from "./useAction.ts";
 import "./dialog.css";
 
 // The dialog through which every action of a visitor goes: its prompts and effects, the waiting, and the result or the
@@ -50,7 +50,7 @@ export function Dialog({ action, opener }: DialogProps) {
   const { isOnChain } = useWallet();
   const openChain = useChain();
   const searches = useLongSearches();
-  const { stage, isPageRead, preview, confirm, send, sendSingly } = useAction(action, () =>
+  const { stage, isPageRead, preview, confirm, repeat, sendAnyway, sendSingly } = useAction(action, () =>
     openChain!(searches.begin()),
   );
   const [label] = useState(action.current.title);
@@ -85,7 +85,7 @@ export function Dialog({ action, opener }: DialogProps) {
     if (stage.name === "done") return <Ending title={title} of={stage.of} onClose={onClose} />;
     if (stage.name === "saved") return <Saved heading={heading} stage={stage} onClose={onClose} />;
     if (stage.name === "doubted")
-      return <Doubted stage={stage} onContinue={() => void send(stage.of)} onClose={onClose} />;
+      return <Doubted stage={stage} onContinue={() => void sendAnyway(stage.of)} onClose={onClose} />;
     if (stage.name === "halted") {
       const onUndo = (undoing: Action) => show(<Dialog key="undo" action={{ current: undoing }} opener={opener} />);
       return (
@@ -95,7 +95,7 @@ export function Dialog({ action, opener }: DialogProps) {
           onUndo={onUndo}
           onClose={onClose}
           onContinue={() => void confirm(stage.of)}
-          onRepeat={() => void send(stage.of, stage.of.run.doneCount + 1)}
+          onRepeat={() => void repeat(stage.of)}
         />
       );
     }
@@ -121,7 +121,12 @@ export function Dialog({ action, opener }: DialogProps) {
         </div>
         {isPlanning && <Loading lineCount={3} />}
         {isRefused && stage.changed !== undefined && <Changes changed={stage.changed} />}
-        {isRefused && <Failure failure={stage.failure} title={stage.changed?.isBegun ? words.stepFailed : undefined} />}
+        {isRefused && (
+          <Failure
+            failure={stage.failure}
+            title={stage.changed?.isBegun || PARTLY_DONE.includes(stage.failure.code) ? words.newRefusal : undefined}
+          />
+        )}
         {searchNote}
         <div className="dialog-buttons">
           <Button size="md" variant="default" onClick={onClose}>

@@ -1,4 +1,4 @@
-import { findChanges, type Change, type Shown } from "../../server/actions/changes.ts";
+import { DRIFT_SEC, findChanges, type Change, type Shown } from "../../server/actions/changes.ts";
 import type { Label } from "../saved/deferred.ts";
 import { englishOf } from "../saved/savedActions.ts";
 import { readLastAction } from "./lastAction.ts";
@@ -27,7 +27,7 @@ export function isPartlyDone(of: Prepared): boolean {
   return listSteps(of, 0, of.run.doneCount).length > 0;
 }
 
-/** What differs now. `now` is undefined if the new plan was refused. With `acceptsFigures`, only words count. */
+/** What differs now. `now` is undefined if the new plan was refused. `acceptsFigures` lets a recent one differ in numbers. */
 export function compareWith(of: Prepared, now: Prepared | undefined, nonce: number, acceptsFigures: boolean): Changed {
   const { usedCount = 0, mark, doneCount } = of.run;
   const hasActed = nonce > of.moment.nonce + usedCount || readLastAction(of.chain) !== mark;
@@ -35,9 +35,11 @@ export function compareWith(of: Prepared, now: Prepared | undefined, nonce: numb
 }
 
 function findChanged(of: Prepared, now: Prepared, acceptsFigures: boolean): Change[] {
+  const passedSec = now.moment.at - of.moment.at;
+  const isRecent = passedSec <= DRIFT_SEC;
   const compare = (was: readonly Label[], is: readonly Label[]) =>
-    findChanges(was.map(toShown), is.map(toShown), acceptsFigures ? undefined : now.moment.at - of.moment.at);
-  if (!isPartlyDone(of)) return compare(of.plan.shown ?? listSteps(of), now.plan.shown ?? listSteps(now));
+    findChanges(was.map(toShown), is.map(toShown), acceptsFigures && isRecent ? undefined : passedSec);
+  if (!isPartlyDone(of) || !isRecent) return compare(of.plan.shown ?? listSteps(of), now.plan.shown ?? listSteps(now));
   // The figures of what is left are not those of the whole, and its warnings may be fewer.
   const done = listSteps(of, 0, of.run.doneCount).map(englishOf);
   const left = listSteps(now).filter((label) => !done.includes(englishOf(label)));

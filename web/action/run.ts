@@ -90,6 +90,9 @@ export async function settle(run: Run, chain: Chain): Promise<void> {
   run.doneCount = open.prompt.until;
 }
 
+/** With the steps after a prompt, which stay undone if the page is closed. */
+type Keeping = Running & { readonly later: readonly ActionStep[] };
+
 /** Does what a prompt asks. Returns how to follow its transaction, if it has one. */
 async function handOver(run: Run, prompt: Prompt, on: Running): Promise<Run["open"]> {
   const { chain } = on;
@@ -97,8 +100,9 @@ async function handOver(run: Run, prompt: Prompt, on: Running): Promise<Run["ope
   on.onWait(prompt, prompt.asks === "nothing" ? "page" : "wallet");
   // The visitor may have chosen another account or chain in the wallet since the last step.
   if (prompt.asks !== "nothing") await Promise.all([demandSelected(chain), chain.provider.getNetwork()]);
+  const keeping = { ...on, later: run.steps.slice(prompt.until) };
   try {
-    const follow = await (prompt.asks === "batch" ? sendTogether(steps, on) : sendAlone(steps[0]!, run, on));
+    const follow = await (prompt.asks === "batch" ? sendTogether(steps, keeping) : sendAlone(steps[0]!, run, keeping));
     return follow && { prompt, follow };
   } catch (error) {
     // A wallet that was switched to another account meanwhile refuses with the code of a locked one.
@@ -107,7 +111,7 @@ async function handOver(run: Run, prompt: Prompt, on: Running): Promise<Run["ope
   }
 }
 
-async function sendAlone(step: ActionStep, run: Run, on: Running) {
+async function sendAlone(step: ActionStep, run: Run, on: Keeping) {
   const { signer, provider } = on.chain;
   const call = "data" in step ? step : await runLate(step, run, on);
   if (call === undefined) return undefined;
@@ -120,7 +124,7 @@ async function sendAlone(step: ActionStep, run: Run, on: Running) {
   };
   // Sending an approval twice does no harm. A Safe's queue waits for it, though.
   if (isApproval(call) && !on.isSlow) return await send();
-  return await keepWhileOpen({ title: step.label }, [{ label: step.label, to, data }], on, send);
+  return await keepWhileOpen([{ label: step.label, to, data }], on, send);
 }
 
 /** A server that gave no answer of its own may have taken the request. No later failure of the step disproves that. */
@@ -138,9 +142,9 @@ async function runLate(step: Exclude<ActionStep, Call>, run: Run, { chain, store
   }
 }
 
-async function sendTogether(steps: readonly ActionStep[], on: Running) {
+async function sendTogether(steps: readonly ActionStep[], on: Keeping) {
   const calls = steps.map((step) => ({ label: step.label, to: batchedCall(step)!.to, data: batchedCall(step)!.data }));
-  return await keepWhileOpen({}, calls, on, async (sentBlock, nonce) => {
+  return await keepWhileOpen(calls, on, async (sentBlock, nonce) => {
     const sent = await sendBatch(on.chain, { calls, sentBlock, nonce });
     return () => untilBatchMined(on.chain, sent, on.isSlow, on.pace);
   });
@@ -148,14 +152,14 @@ async function sendTogether(steps: readonly ActionStep[], on: Running) {
 
 /** Keeps calls listed from before the wallet's prompt, which outlives the page, until their outcome is known. */
 async function keepWhileOpen(
-  own: Partial<Running["about"]>,
   calls: DeferredCalls["calls"],
-  { chain, store, about, isSlow }: Running,
+  { chain, store, about, isSlow, later }: Keeping,
   send: (savedBlock: number, nonce: number) => Promise<Follow>,
 ): Promise<Follow> {
   const savedBlock = await chain.provider.getBlockNumber();
   const nonce = await chain.provider.getTransactionCount(chain.account, savedBlock);
-  const saved = store.add({ ...about, ...own, savedBlock, nonce, steps: [{ kind: "calls", calls }], isQueued: true });
+  const steps = [{ kind: "calls", calls } as const, ...later.map(({ label }) => ({ kind: "left", label }) as const)];
+  const saved = store.add({ ...about, savedBlock, nonce, steps, isQueued: true });
   const follow = await send(savedBlock, nonce).catch((error: unknown) => {
     store.remove(saved);
     throw error;

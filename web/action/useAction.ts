@@ -1,6 +1,6 @@
 import { useQueryClient } from "@tanstack/react-query";
 import { useEffect, useEffectEvent, useRef, useState, type RefObject } from "react";
-import { readMoment } from "../../server/actions/changes.ts";
+import { DRIFT_SEC, readMoment } from "../../server/actions/changes.ts";
 import { API_KEY } from "../api/api.tsx";
 import { beforeRefreshes } from "../api/pace.ts";
 import { englishOf, purposesOf, repeatedBy } from "../saved/savedActions.ts";
@@ -35,7 +35,7 @@ const SEARCH_MS = 2_000;
 /** These failures are the wallet's, and say nothing about the plan. */
 const OF_WALLET = /^(Wallet_(?!Failed)|Account_Changed)/;
 /** With these, a new plan only says that some steps are done. */
-const PARTLY_DONE = ["Action_PartlyDone", "Invest_PartlyFilled"];
+export const PARTLY_DONE = ["Action_PartlyDone", "Invest_PartlyFilled"];
 
 /** This tab remembers the accounts that get single steps. */
 const singleKey = ({ account }: Chain) => `rackbond.single ${account.toLowerCase()}`;
@@ -154,10 +154,10 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
     const now = next.name === "planned" ? next.of : undefined;
     const moment = now?.moment ?? (await readMoment(of.chain, !isNamed).catch(failureOf));
     if (isLeft.current || place !== previewCount.current) return;
-    if (moment instanceof Error) return await halt(of, moment);
+    const isUnread = moment instanceof Error;
     // Nothing is awaited from here until `send` has left its mark, so only one of two tabs passes.
-    const changed = compareWith(of, now, moment.nonce, acceptsFigures);
-    const isSame = !changed.hasActed && changed.changes.length === 0;
+    const changed = compareWith(of, now, isUnread ? 0 : moment.nonce, acceptsFigures);
+    const isSame = !isUnread && !changed.hasActed && changed.changes.length === 0;
     if (next.name === "planned")
       return isSame ? await send(of) : setStage({ ...next, of: { ...next.of, batching: of.batching }, changed });
     const { failure } = next;
@@ -166,17 +166,24 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
     // No new plan can take the place of the steps that are left, so the visitor decides.
     const isExpected = PARTLY_DONE.includes(failure.code);
     if (isSame && isExpected) return await send(of);
+    of.run.mark = readLastAction(of.chain);
     setStage({ name: "doubted", of, changed, failure: isExpected ? undefined : failure });
   };
 
-  /** Begins the steps, or goes on with them. Those from `checkedUntil` on get a new check first. */
-  const send = async (of: Prepared, checkedUntil = Infinity) => {
+  /** Sends the steps that a check has doubted, unless another tab has acted since. */
+  const sendAnyway = (of: Prepared) => (readLastAction(of.chain) === of.run.mark ? send(of) : confirm(of));
+
+  /** Begins the steps, or goes on with them. A step that comes late, or after another tab's action, is checked again. */
+  const send = async (of: Prepared, isOneStep = false): Promise<void> => {
     const { plan, chain, isSlow, deferral, run } = of;
     const confirmed = action.current;
     setStage({ name: "running", of });
     run.mark = markAction(chain);
     // The visitor has looked these up. Only a Safe's queue can hold a call for days.
     const repeated = isSlow ? [] : repeatedBy(purposesOf(plan.steps), store.all()).filter(({ isQueued }) => isQueued);
+    const [firstCount, checkedUntilMs] = [run.doneCount, Date.now() + 1000 * DRIFT_SEC];
+    const needsCheck = () =>
+      readLastAction(chain) !== run.mark || (run.doneCount > firstCount && (isOneStep || Date.now() > checkedUntilMs));
     const { failureOf, goOn } = await loadParts();
     try {
       const about = { title: confirmed.title, summary: plan.summary ?? [], purposes: purposesOf(plan.steps) };
@@ -197,7 +204,7 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
         about,
         explain: plan.explain,
         onWait: (prompt, waitsFor) => setStage({ name: "running", of, prompt, waitsFor }),
-        isLeft: () => isLeft.current || run.doneCount >= checkedUntil || readLastAction(chain) !== run.mark,
+        isLeft: () => isLeft.current || needsCheck(),
       });
     } catch (error) {
       await halt(of, failureOf(error));
@@ -220,5 +227,5 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
     return () => void (isLeft.current = true);
   }, []);
   const sendSingly = (of: Prepared) => setStage({ name: "planned", of: singly(of) });
-  return { stage, isPageRead, preview, confirm, send, sendSingly };
+  return { stage, isPageRead, preview, confirm, repeat: (of: Prepared) => send(of, true), sendAnyway, sendSingly };
 }

@@ -129,6 +129,7 @@ async function connect(wallet: Eip1193Provider): Promise<void> {
 }
 
 async function run(verb: Verb, holder: Holder, chain: Chain): Promise<void> {
+  const refresh = async () => showHoldings(holder.account, await holdingsOf(holder, chosen()));
   part("steps").replaceChildren();
   try {
     await verb.run(
@@ -145,9 +146,12 @@ async function run(verb: Verb, holder: Holder, chain: Chain): Promise<void> {
       chosen(),
     );
     if (part("steps").childElementCount === 0) showLine("There is nothing to do");
-  } finally {
-    showHoldings(holder.account, await holdingsOf(holder, chosen()));
+  } catch (error) {
+    // An outage that hides a transaction's outcome fails this too, and must not replace that message.
+    await refresh().catch(() => undefined);
+    throw error;
   }
+  await refresh();
 }
 
 async function offer(

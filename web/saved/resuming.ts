@@ -156,6 +156,9 @@ function sentAsBatch(mined: readonly Mined[], account: string, calls: readonly C
   if (carrying.length === 0) return undefined;
   const ran = carrying.filter(({ receipt }) => receipt.status === 1);
   if (ran.length === 0) return "reverted";
+  // A key sends a batch to itself. Without code it would take the data, and emit nothing.
+  const own = ran.find(({ sent, receipt }) => sent.from === account && sent.to === account && receipt.logs.length > 0);
+  if (own !== undefined) return { by: [own], hasFailed: false };
   // Other contract wallets emit neither event, and several batches in one transaction can emit both.
   const clear = ran.filter(({ receipt }) => hasInnerSuccess(receipt, account) !== hasInnerFailure(receipt, account));
   const succeeded = clear.find(({ receipt }) => hasInnerSuccess(receipt, account));
