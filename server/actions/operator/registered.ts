@@ -4,7 +4,7 @@ import type { Hex } from "../../protocol/bytes.ts";
 import { answerOr } from "../../protocol/contracts.ts";
 import { MissingHistory } from "../../protocol/history.ts";
 import { readInPages } from "../../protocol/pages.ts";
-import { hintedLogs } from "../../protocol/searches.ts";
+import { hintedEvents, hintedLogs } from "../../protocol/searches.ts";
 import type { KnownNode } from "../../protocol/telemetry/enrolment.ts";
 import { pagesDownFrom, topicOfIds } from "../ids.ts";
 import type { EventSource } from "./events.ts";
@@ -80,6 +80,15 @@ export async function liveLotWith(
   }
   const registered = await readRegistrations(chain, changedIds);
   return registered.findLast((lot) => lot.siteId === siteId && lot.identityRoot === identityRoot)?.lotId ?? foundId;
+}
+
+/** The root that a lot had before its latest swap; undefined if it had no swap. */
+export async function readFormerRoot(chain: EventSource, lotId: bigint): Promise<string | undefined> {
+  const { registry } = chain.contracts;
+  if ((await answerOr(registry.changeCount(lotId), undefined)) === 0n) return undefined;
+  const swaps = await hintedEvents(chain, registry, registry.filters.DevicesSwapped(lotId));
+  if (swaps.length !== 1) return swaps.at(-2)?.args.identityRoot;
+  return (await readRegistrations(chain, new Set([lotId])))[0]!.identityRoot;
 }
 
 /** The sites and roots with which some lots were registered, the oldest first. */

@@ -1,9 +1,9 @@
 import type { LateStep } from "../../actions/action.ts";
 import { givesRoot } from "../../actions/duplicates/verified.ts";
 import { openHostKeys } from "../../actions/operator/hostKeys.ts";
-import { ownLot, planReplacement, PUBLISH } from "../../actions/operator/lots.ts";
+import { PUBLISH } from "../../actions/operator/lots.ts";
+import { planReplacement } from "../../actions/operator/replacing.ts";
 import { Failure } from "../../base/failure.ts";
-import type { Hex } from "../../protocol/bytes.ts";
 import { namesOf } from "../../protocol/telemetry/boardNames.ts";
 import { identityLines } from "../../protocol/telemetry/identityTree.ts";
 import { filesIn, openFiles } from "../../store/files.ts";
@@ -26,20 +26,20 @@ export type Handing = Required<Pick<HandOver, "oracles" | "isPrivateAllowed" | "
 export async function replace(context: VerbContext, options: Replacing, handing: Handing): Promise<VerbResult> {
   const { lot: lotId, old, uuid = "", serial = "", publish: folder } = options;
   requireReachable(handing.oracles, handing.isPrivateAllowed);
-  const { identityRoot: formerRoot } = await ownLot(context, lotId);
   const hostKeys = openHostKeys(context);
-  // If no source has the right list, the plan says what is wrong with the one in the folder.
-  const before =
-    (await context.boardsOf?.(formerRoot as Hex, (found) => givesRoot(found, formerRoot, hostKeys))) ??
-    (await keptBoards(folder, formerRoot as Hex));
-  if (before === undefined)
-    throw new Failure(
-      "Operator_NoIdentities",
-      `the lot's identities (${formerRoot}) are not below ${folder}; name their folder with --publish, or an oracle that has them with --oracles`,
-    );
-  const keyHashes = await hostKeys.hashesOf(before);
-  const replacing = { lotId, row: { old, uuid, serial }, before, formerRoot, keyHashes };
-  const { plan, boards, board, identityRoot } = await planReplacement(context, replacing);
+  const { plan, boards, board, identityRoot } = await planReplacement(context, {
+    lotId,
+    row: { old, uuid, serial },
+    // If no source has the right list, the plan says what is wrong with the one in the folder.
+    readBoards: async (root) =>
+      (await context.boardsOf?.(root, (found) => givesRoot(found, root, hostKeys))) ?? (await keptBoards(folder, root)),
+    readKeyHashes: (before) => hostKeys.hashesOf(before),
+    describeMissing: (root) =>
+      new Failure(
+        "Operator_NoIdentities",
+        `the lot's identities (${root}) are not below ${folder}; name their folder with --publish, or an oracle that has them with --oracles`,
+      ),
+  });
   // The identities are on the disk before the chain has their root.
   const keep: LateStep = {
     label: { en: `Write the new identities to ${folder}`, ja: `新しい識別子を${folder}に保存` },

@@ -1,6 +1,16 @@
 import { FileFault } from "../files/text.ts";
 import { Refusal } from "../refusal.ts";
-import { knownNames, mayShare, nameInField, namesOf, type Board, type BoardNames } from "../telemetry/boardNames.ts";
+import {
+  describeBadUuid,
+  isBrokenUuid,
+  isUuid,
+  knownNames,
+  mayShare,
+  nameInField,
+  namesOf,
+  type Board,
+  type BoardNames,
+} from "../telemetry/boardNames.ts";
 
 // Replaces one board of a lot. The new board takes the index and the host of the old one, so all other leaves of the
 // identity tree stay as they are, and with them the evidence of the other boards.
@@ -16,6 +26,7 @@ export interface ReplacedRow {
 /** Why a row cannot be used. */
 const ENGLISH = {
   BadName: (name: string) => `${name} is neither a UUID nor a serial number.`,
+  BadUuid: (name: string) => `${describeBadUuid(name)}.`,
   NoName: (name: string) => `Give the UUID or the serial number of the GPU that replaces ${name}.`,
   NotInLot: (name: string) => `The lot has no GPU ${name}. Try its UUID; the serial number may not be known here.`,
   InLot: (name: string) =>
@@ -27,6 +38,8 @@ export const REPLACEMENT_FAULT_WORDS: Record<"en" | "ja", typeof ENGLISH> = {
   en: ENGLISH,
   ja: {
     BadName: (name: string) => `${name}はUUIDでもシリアル番号でもありません。`,
+    BadUuid: (name: string) =>
+      `${name}はUUIDではありません。UUIDは8・4・4・4・12桁の16進数です。nvidia-smi -L の表示からコピーしてください。`,
     NoName: (name: string) => `${name}と交換するGPUのUUIDまたはシリアル番号を入力してください。`,
     NotInLot: (name: string) => `ロットにGPU ${name}はありません。シリアル番号が未登録の場合はUUIDを入力してください。`,
     InLot: (name: string) =>
@@ -44,8 +57,6 @@ export interface Replacement {
   readonly deviceIndex: number;
   /** All boards of the lot afterwards. */
   readonly boards: readonly Board[];
-  /** Whether an earlier attempt already made the replacement: the new board is in the lot and the old one is not. */
-  readonly isDone: boolean;
 }
 
 /** The boards of a lot with one replaced, or why that is not possible. */
@@ -59,10 +70,12 @@ export function replaceBoard(boards: readonly Board[], row: ReplacedRow): Replac
   };
   const [name, ...others] = knownNames(names);
   if (name === undefined) return { code: "NoName", name: old };
+  // The old name is not judged, so that a GPU which was registered with a slip can be replaced.
+  const wrong = names.uuid !== undefined && !isUuid(name) ? name : [name, ...others].find(isBrokenUuid);
+  if (wrong !== undefined) return { code: "BadUuid", name: wrong };
   const indexOf = (wanted: string) => boards.findIndex((board) => namesOf(board).includes(wanted));
   const [deviceIndex, newIndex] = [indexOf(old), indexOf(name)];
-  if (deviceIndex === -1)
-    return newIndex === -1 ? { code: "NotInLot", name: old } : { deviceIndex: newIndex, boards, isDone: true };
+  if (deviceIndex === -1) return { code: "NotInLot", name: old };
   if (boards.findLastIndex((board) => namesOf(board).includes(old)) !== deviceIndex)
     return { code: "SharedSerial", name: old };
   const board = { name, nodeId: boards[deviceIndex]!.nodeId, ...names };
@@ -70,7 +83,7 @@ export function replaceBoard(boards: readonly Board[], row: ReplacedRow): Replac
     boards.some((other, at) => namesOf(other).includes(one) && (at === deviceIndex || !mayShare(one, board, other)));
   const doubled = newIndex === -1 ? others.find(isTaken) : name;
   if (doubled !== undefined) return { code: "InLot", name: doubled };
-  return { deviceIndex, boards: boards.with(deviceIndex, board), isDone: false };
+  return { deviceIndex, boards: boards.with(deviceIndex, board) };
 }
 
 /** A name in its one spelling; undefined for an empty field, null for a text that is no name. */

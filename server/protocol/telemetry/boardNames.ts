@@ -86,6 +86,15 @@ export function isUuid(name: string): boolean {
   return name.startsWith("GPU-");
 }
 
+/** Whether a name in its one spelling was meant as a UUID, but has a wrong, a missing or a further character. */
+export function isBrokenUuid(name: string): boolean {
+  const isAlike = /^(?:GPU-[0-9A-Z-]{31,40}|[0-9A-F]{7,9}(?:-[0-9A-F]{3,5}){3}-[0-9A-F]{10,14})$/.test(name);
+  return isAlike && !/^GPU-[0-9A-F]{8}(?:-[0-9A-F]{4}){3}-[0-9A-F]{12}$/.test(name);
+}
+
+export const describeBadUuid = (name: string) =>
+  `${name} is no UUID, which has groups of 8, 4, 4, 4 and 12 hexadecimal digits; copy it from nvidia-smi -L`;
+
 /** Whether a name is an attestation id, which has 160 bits in decimal digits. No serial is that long. */
 export function isUeid(name: string): boolean {
   return /^\d{30,}$/.test(name);

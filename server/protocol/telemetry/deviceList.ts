@@ -1,7 +1,15 @@
 import { hexOf, type Hex } from "../bytes.ts";
 import { FileFault } from "../files/text.ts";
 import type { Description } from "../hardware/describedRows.ts";
-import { isSharedSerial, isUuid, knownNames, nameInRow, type BoardNames } from "./boardNames.ts";
+import {
+  describeBadUuid,
+  isBrokenUuid,
+  isSharedSerial,
+  isUuid,
+  knownNames,
+  nameInRow,
+  type BoardNames,
+} from "./boardNames.ts";
 import { nodeKeyHash } from "./identity.ts";
 import { keccak256 } from "../keccak.ts";
 import { identityLeafHash } from "./leaf.ts";
@@ -376,6 +384,7 @@ export class DeviceListReader {
 function namesIn(row: readonly string[], { names: columns }: Columns, line: number): BoardNames {
   const names = columns.flatMap(([kind, place]) => {
     const name = nameInRow(row[place]!, line);
+    if (name !== undefined && isBrokenUuid(name)) throw new FileFault(describeBadUuid(name));
     return name === undefined ? [] : [[kind, name] as const];
   });
   if (names.length === 0)

@@ -18,6 +18,14 @@ describe("the preview of a repair", () => {
   });
   after(() => s.stop());
 
+  it("refuses a UUID that lacks a digit, and a GPU of the lot in place of one that it never had", async () => {
+    await rejects(replace(`--uuid ${makeUuid(99).slice(0, -1)} --dry-run`), /is no UUID/);
+    await rejects(
+      s.run(`operator replace --lot 1 --old ${makeUuid(98)} --uuid ${makeUuid(7)} ${s.oracles} --dry-run`),
+      /The lot has no GPU/,
+    );
+  });
+
   it("has nothing to sign for the same GPUs in another order, unless that order is wanted", async () => {
     const root = await readRoot();
     expect(await s.swap()).to.contain("Transactions: 0");
@@ -63,6 +71,9 @@ describe("the preview of a repair", () => {
     expect(await replace(`--uuid ${makeUuid(8)}`))
       .to.contain("out of its host first")
       .and.contain("stop 3 unchanged GPUs");
+    const root = await readRoot();
+    expect(await replace(`--uuid ${makeUuid(8)}`), "run again").to.match(/GPU 7: .*7 .*8\n/);
+    expect(await readRoot()).to.equal(root);
     expect(await s.passHour()).to.equal(4);
     s.servers[1]!.uuids[3] = makeUuid(8);
     expect(await s.passHour()).to.equal(7);

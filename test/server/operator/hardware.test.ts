@@ -17,6 +17,12 @@ describe("the columns of an export", () => {
     readListFile(bytes, new Map([["rack-a.pem", bytesOf(pem)]]), undefined, columns);
   const columns = { serial: "Part no", hostname: "server", node_key: "server" };
 
+  it("are refused with a UUID that lacks a digit", () => {
+    const rows = [uuid(1), uuid(2).slice(0, -1), uuid(3).slice(5)].map((name) => `${name},rack-a`);
+    const { faults } = read({ node_key: "hostname" }, bytesOf(["uuid,hostname", ...rows].join("\n")));
+    expect(faults.map(({ line, code }) => `${line} ${code}`)).to.deep.equal(["3 Device_BadName", "4 Device_BadName"]);
+  });
+
   it("are shown with an example, those that were recognised under the list's own names", () => {
     expect(headOfTable(file)).to.deep.equal({
       header: ["hostname", "part no", "server", "serial"],
@@ -54,20 +60,19 @@ describe("one replaced board", () => {
     expect(replaceBoard(boards, { old: " sn-000002", uuid: uuid(9).toLowerCase(), serial: "" })).to.deep.equal({
       deviceIndex: 1,
       boards: [boards[0], { name: uuid(9), uuid: uuid(9), nodeId: 2n }, boards[2]],
-      isDone: false,
     });
-  });
-
-  it("is done if the new one is there and the old one is not", () => {
-    expect(replaceBoard(boards, { old: uuid(8), uuid: uuid(3), serial: "" })).to.include({ isDone: true, boards });
   });
 
   it("is refused with the name that is wrong", () => {
     const fault = (old: string, newUuid: string, serial = "") => replaceBoard(boards, { old, uuid: newUuid, serial });
     expect(fault(uuid(8), uuid(9))).to.deep.equal({ code: "NotInLot", name: uuid(8) });
+    expect(fault(uuid(8), uuid(3))).to.deep.equal({ code: "NotInLot", name: uuid(8) });
     expect(fault(uuid(1), uuid(2))).to.deep.equal({ code: "InLot", name: uuid(2) });
     expect(fault(uuid(1), uuid(9), "SN-000003")).to.deep.equal({ code: "InLot", name: "SN-000003" });
     expect(fault(uuid(1), "")).to.deep.equal({ code: "NoName", name: uuid(1) });
     expect(fault(uuid(1), "", "1.65E+12")).to.deep.equal({ code: "BadName", name: '"1.65E+12"' });
+    const short = uuid(9).slice(0, -1);
+    expect(fault(uuid(1), short)).to.deep.equal({ code: "BadUuid", name: short });
+    expect(fault(uuid(1), "", short)).to.deep.equal({ code: "BadUuid", name: short });
   });
 });
