@@ -1,4 +1,5 @@
-import { profileOf } from "../protocol/profile.ts";
+import { profileOf, shownName, shownWebsite } from "../protocol/profile.ts";
+import { searchedEvents } from "../protocol/searches.ts";
 import { demandContract } from "../protocol/systemContracts.ts";
 import { printedName } from "../wording/papers/letters.ts";
 import { stepOf, type ActionContext, type Plan } from "./action.ts";
@@ -24,7 +25,15 @@ interface Profile {
   readonly website: string;
 }
 
-/** Sets the name beside the account's address; an empty one removes it. Only a portal knows the `present` one. */
+/** The account's profile as others see it. Only its newest event has it. */
+export async function readProfile(context: ActionContext): Promise<Profile> {
+  const profiles = demandContract(context.contracts, "profiles");
+  const newest = (await searchedEvents(context, profiles, profiles.filters.ProfileSet(context.account))).at(-1)?.args;
+  const name = newest && shownName(newest.name);
+  return name === undefined ? { name: "", website: "" } : { name, website: shownWebsite(newest!.website) ?? "" };
+}
+
+/** Sets the whole profile beside the account's address; an empty name removes it. */
 export async function profilePlan(context: ActionContext, given: Profile, present?: Profile): Promise<Plan> {
   const next = profileOf(given.name, given.website);
   const { name, website } = next;

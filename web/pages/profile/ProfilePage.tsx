@@ -6,7 +6,6 @@ import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { useApiQuery } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
-import { clearing } from "../../components/clearing.ts";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
@@ -25,7 +24,11 @@ export default function ProfilePage() {
       <Answered of={deployment}>
         {({ addresses }) => {
           if (addresses.profiles === undefined) return <Empty title={words.tooOld} />;
-          return account === undefined ? <Empty title={words.connect} /> : <ProfileForm account={account} />;
+          return account === undefined ? (
+            <Empty title={words.connect} />
+          ) : (
+            <ProfileForm key={account} account={account} />
+          );
         }}
       </Answered>
     </>
@@ -34,9 +37,9 @@ export default function ProfilePage() {
 
 function ProfileForm({ account }: { account: string }) {
   const words = useWords(profileWords);
-  const [name, setName] = useState("");
-  const [website, setWebsite] = useState("");
-  const { data } = useApiQuery("/v1/profiles", { query: { accounts: account } });
+  const [typed, setTyped] = useState<{ name?: string; website?: string }>({});
+  const profiles = useApiQuery("/v1/profiles", { query: { accounts: account } });
+  const { data } = profiles;
   const now = data?.items[0];
   // This answer follows the blocks, so the name beside the address changes with it.
   const client = useQueryClient();
@@ -44,28 +47,36 @@ function ProfileForm({ account }: { account: string }) {
     if (data !== undefined) client.setQueryData([PROFILE_KEY, account.toLowerCase()], data.items[0] ?? null);
   }, [client, account, data]);
   const present = { name: now?.name ?? "", website: now?.website ?? "" };
+  const { name, website } = { ...present, ...typed };
   const setting = (title: string, givenName: string) =>
     planned(title, (context) => profilePlan(context, { name: givenName, website }, present));
+  // The action replaces the whole profile, so the form waits for the present one.
+  if (data === undefined) return <Answered of={profiles}>{() => null}</Answered>;
   return (
     <Stack className="card" maw={600}>
       <Text component="div">
         <small>{words.shown}</small>
         <AddressText value={account} />
       </Text>
-      <TextInput label={words.name} value={name} onChange={(event) => setName(event.currentTarget.value)} />
+      <TextInput
+        label={words.name}
+        value={name}
+        onChange={(event) => setTyped({ ...typed, name: event.currentTarget.value })}
+      />
       <TextInput
         label={words.website}
         description={words.websiteHint}
         type="url"
         value={website}
-        onChange={(event) => setWebsite(event.currentTarget.value)}
+        onChange={(event) => setTyped({ ...typed, website: event.currentTarget.value })}
       />
       <Group>
+        <ActionButton action={setting(words.save, name)} disabled={name.trim() === ""} />
         <ActionButton
-          action={clearing(setting(words.save, name), { set: setName }, { set: setWebsite })}
-          disabled={name.trim() === ""}
+          action={{ ...setting(words.remove, ""), onDone: () => setTyped({}) }}
+          variant="default"
+          disabled={now === undefined}
         />
-        <ActionButton action={setting(words.remove, "")} variant="default" disabled={now === undefined} />
       </Group>
     </Stack>
   );
