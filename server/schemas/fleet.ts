@@ -102,6 +102,12 @@ export const FleetSchema = Type.Object(
     operator: orNull(Type.String({ ...Address, description: "null unless the lots have one operator" })),
     modelName: orNull(Type.String({ description: "null unless the lots have one model" })),
     gpuCounts: Type.Object({ Running: Count, Starting: Count, Unattested: Count, Planned: Count }, strict),
+    silentGpuCount: Type.Optional(
+      Type.Integer({
+        ...Count,
+        description: "of the running GPUs, those without a reading in the newest report; missing if none",
+      }),
+    ),
     noRoomGpuCount: Type.Optional(
       Type.Integer({ ...Count, description: "of the starting GPUs, those in lots with `noRoom`; missing if none" }),
     ),

@@ -146,10 +146,16 @@ function Lots({ fleet, lots, operator, actions }: LotsProps) {
 function Lead({ fleet, isOwn }: { fleet: Fleet; isOwn: boolean }) {
   const words = useWords(lotWords);
   const { language } = useLanguage();
-  const { operator, modelName, noRoomGpuCount = 0 } = fleet;
-  const gpuCounts = { ...fleet.gpuCounts, Starting: fleet.gpuCounts.Starting - noRoomGpuCount, NoRoom: noRoomGpuCount };
+  const { operator, modelName, silentGpuCount = 0, noRoomGpuCount = 0 } = fleet;
+  const gpuCounts = {
+    ...fleet.gpuCounts,
+    Running: fleet.gpuCounts.Running - silentGpuCount,
+    Silent: silentGpuCount,
+    Starting: fleet.gpuCounts.Starting - noRoomGpuCount,
+    NoRoom: noRoomGpuCount,
+  };
   const profile = useProfile(operator ?? "");
-  const stages = (["Running", "Starting", "NoRoom", "Unattested", "Planned"] as const).filter(
+  const stages = (["Running", "Silent", "Starting", "NoRoom", "Unattested", "Planned"] as const).filter(
     (stage) => gpuCounts[stage] > 0,
   );
   const { uncountedLotCount = 0 } = fleet;

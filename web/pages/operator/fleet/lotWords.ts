@@ -5,13 +5,14 @@ import { withLabels } from "../../../words/labels.ts";
 export const lotWords = withLabels({
   en: {
     allReport: (count: string) => (count === "1" ? "The running GPU reports" : `All ${count} running GPUs report`),
-    silent: (count: string, all: string) => `No reading from ${count} of ${counted(all, "running GPU")}`,
+    silent: (count: string, all: string) => `No reading from ${count} of ${counted(all, "GPU")}`,
     you: "You have",
     named: (name: string) => `${name} has`,
     operators: (count: number) => `${counted(count, "operator")} ${plural(count, "has", "have")}`,
     lead: (who: string, count: string, model: string, parts: string[]) =>
       `${who} ${counted(count, `${model} GPU`.trim())}: ${new Intl.ListFormat("en-US").format(parts)}.`,
     Running: (count: string) => `${count} ${plural(count, "is", "are")} running`,
+    Silent: (count: string) => `${count} ${plural(count, "has", "have")} no reading in the last report`,
     Starting: (count: string) => `${count} ${plural(count, "waits", "wait")} for a first report`,
     NoRoom: (count: string) => `${count} ${plural(count, "has", "have")} no room in the reports`,
     Unattested: (count: string) => `${count} ${plural(count, "waits", "wait")} for an auditor`,
@@ -69,12 +70,13 @@ export const lotWords = withLabels({
   },
   ja: {
     allReport: (count) => `稼働中の${count}基すべてが報告`,
-    silent: (count, all) => `稼働中の${all}基のうち${count}基が未報告`,
+    silent: (count, all) => `報告対象の${all}基のうち${count}基が未報告`,
     you: "このアカウント",
     named: (name) => name,
     operators: (count) => `GPU事業者${count}社`,
     lead: (who, count, model, parts) => `${who}の${model || "GPU"}は${count}基です。内訳は${parts.join("、")}です。`,
     Running: (count) => `稼働中${count}基`,
+    Silent: (count) => `直近のレポートで未報告の${count}基`,
     Starting: (count) => `最初の報告待ち${count}基`,
     NoRoom: (count) => `レポートに載せられない${count}基`,
     Unattested: (count) => `監査人の証明待ち${count}基`,
