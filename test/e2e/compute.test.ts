@@ -244,6 +244,9 @@ describe("the compute market", function () {
     const { page } = second;
     await page.goto(`/compute/series/${(await allSeries())[1]!.seriesId}`);
     await page.getByText("Memory 2 TB").first().waitFor();
+    await field(seller.page.getByRole("tabpanel"), "Memory of each host").fill("");
+    await act(seller.page, "Set the bastion");
+    expect((await allSeries())[1]!.hosting!.machine.memory).to.equal(null);
     await field(page, "Price per GPU-hour").fill("1.75");
     await act(page, "Place the bid");
     await page.goto("/compute");

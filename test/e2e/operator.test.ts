@@ -9,6 +9,7 @@ import { fund } from "../../world/seed.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
 import { TERM_WORDS } from "../../server/wording/termLines.ts";
 import { theStage, type Newcomer, type Stage } from "./stage.ts";
+import { describeTypedForms } from "./typedForms.ts";
 import { closeWhenDone, confirm, CONFIRM, confirmAll, confirmClosing, connect, settled, unfold } from "./visiting.ts";
 
 // An operator's afternoon, from a browser without a wallet: a site and a lot from an export, a cost that is corrected, a
@@ -269,7 +270,7 @@ describe("an operator", function () {
     await page.getByLabel("Old GPU (UUID or serial)").fill(old);
     await page.getByLabel("UUID of the new GPU").fill(NEW_BOARD);
     await button("Replace the GPU").click();
-    await dialog().getByText("GPU 3").waitFor();
+    await dialog().getByText("GPU 2", { exact: true }).waitFor();
     const isUpload = (url: URL) => url.pathname.startsWith("/v1/files/identities/");
     await page.route(isUpload, (route) => route.abort("aborted"), { times: 1 });
     await confirm(page);
@@ -402,3 +403,5 @@ describe("the sponsor of a facility", function () {
     }
   });
 });
+
+describeTypedForms();

@@ -132,6 +132,9 @@ describe("an operator with hardware of its own", function () {
     await page.locator("a[download='identities.ndjson']").click();
     const devices = join(folder, "identities.ndjson");
     await (await downloading).saveAs(devices);
+    await page.getByLabel("Name of its metric").fill("pdu_watts");
+    await page.getByText("Fill in both, or neither.").waitFor();
+    await page.getByLabel("Name of its metric").fill("");
     const env = parseEnv(await page.getByLabel("Environment file").innerText());
 
     await stage.job.passHour(async (epoch) => {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { inCurrency } from "../../web/pages/sponsor/currencySwitch.ts";
-import { firstTyped, readText, textOf, typedOf } from "../../web/pages/sponsor/dealText.ts";
+import { firstTyped, labelFields, readText, textOf, typedOf } from "../../web/pages/sponsor/dealText.ts";
 import { OWN_TERMS } from "../drawnDeals.ts";
 
 const FIRST = firstTyped("2027-02-01");
@@ -54,6 +54,28 @@ describe("portal: the form of a deal", () => {
   it("refuses a file that gives a field two values", () => {
     const text = textOf(FIRST).replace('"coupon"', '"coupon": "1%", "coupon"');
     expect(readText(text).faults.join()).to.contain("is written twice");
+  });
+
+  it("gives each fault to the field that was typed", () => {
+    const typed = { ...inCurrency(FIRST, "JPY"), callableMonth: "12" };
+    const names = ["title", "perDollar", "start", "termMonths", "gpus", "country", "cost", "rentPerGpuHour"];
+    names.push(
+      "freeMonths",
+      "stepDownPerYear",
+      "dueDays",
+      "principal",
+      "coupon",
+      "callableMonth",
+      "reserveMonths",
+      "minDscr",
+    );
+    for (const name of names) {
+      const { fieldFaults } = readText(textOf({ ...typed, [name]: "x".repeat(99) }));
+      expect([...fieldFaults!.keys()]).to.deep.equal([name]);
+    }
+    expect(readText(textOf({ ...FIRST, principal: "x" })).fieldFaults!.get("principal")).to.contain("an amount");
+    const labels = { coupon: "Coupon" } as Parameters<typeof labelFields>[1];
+    expect(labelFields("/classes/0/coupon is high for 30/360", labels)).to.equal("Coupon is high for 30/360");
   });
 
   it("says when punctual rent would trip a covenant", () =>

@@ -1,9 +1,10 @@
 import { Button, Group, Text, TextInput } from "@mantine/core";
-import { useState, type ReactNode } from "react";
+import { type ReactNode } from "react";
 import { amountWords } from "../../server/wording/amountWords.ts";
 import { amountFault, type TypedAmount } from "../../server/wording/typedAmount.ts";
 import { typedInUnit, textOfAmount } from "../amount.ts";
 import { amountText, withSigns } from "../format.ts";
+import { useKept } from "../kept.ts";
 import { useLanguage, useWords } from "../language.tsx";
 import { useSigns, useUnitText } from "../signs.tsx";
 import { fieldWords } from "../words/field.ts";
@@ -26,9 +27,9 @@ export interface AmountInput {
   meanings?: readonly [string, string];
 }
 
-/** Holds the state of an amount field. */
-export function useAmountInput(decimalCount: number, first = ""): AmountInput {
-  const [{ text, unit, isMost }, setTyped] = useState({ text: first, unit: "", isMost: false });
+/** Holds the state of an amount field. `keptAs` is its name in a long form. */
+export function useAmountInput(decimalCount: number, first = "", keptAs?: string): AmountInput {
+  const [{ text, unit, isMost }, setTyped] = useKept(keptAs, { text: first, unit: "", isMost: false });
   const set = (typed: string, shown = "") => setTyped({ text: typed, unit: shown, isMost: false });
   const fill = (units: bigint, takesMost = false) =>
     setTyped({ text: textOfAmount(units, decimalCount), unit: "", isMost: takesMost });

@@ -67,8 +67,9 @@ export const HOSTING = {
   ...MACHINE_FIELDS,
 };
 
+/** A part of the machine that is left out stays as it was `before`. An empty one is no longer stated. */
 function bastionOf({ bastion, hostKey, daemon, ...stated }: Input<typeof BASTION_FIELDS>, before?: Machine) {
-  const machine = byPart((part) => stated[part] ?? before?.[part] ?? null);
+  const machine = byPart((part) => (stated[part] === "" ? null : (stated[part] ?? before?.[part] ?? null)));
   const login = bastionIn(bastion, hostKey);
   if (login !== undefined)
     return { endpoint: `${login.user}@${addressOf(login)}`, hostKey: withMachine(login.hostKey, machine), daemon };

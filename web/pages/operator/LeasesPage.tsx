@@ -6,6 +6,7 @@ import { useIsOlderSystem } from "../../api/olderSystem.ts";
 import { Opened } from "../../components/Opened.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Loading } from "../../components/States.tsx";
+import { forgetKept, isKept } from "../../kept.ts";
 import { useWords } from "../../language.tsx";
 import { useOwnViewer } from "../../wallet/ownViewer.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
@@ -47,8 +48,10 @@ export default function LeasesPage() {
   const isFirst = free.length > 0 && drafts?.length === 0 && own.data!.every((lot) => lot.leaseId === null);
   const unfinanced = own.data?.find((lot) => lot.leaseId !== null && lot.lienHolder === null);
   const askedLot = free.find(({ lotId }) => lotId === search.get("lot"));
+  const keptAs = `lease/${search.get("lot") ?? "any"}`;
+  const isBegun = free.length > 0 && isKept(keptAs);
 
-  if (isAsked ?? ((isFirst || askedLot !== undefined) && leaseId === undefined))
+  if (isAsked ?? ((isFirst || isBegun || askedLot !== undefined) && leaseId === undefined))
     return (
       <>
         <PageHead title={drafting.title} />
@@ -57,9 +60,14 @@ export default function LeasesPage() {
         ) : (
           <Opened takesFocus={isAsked === true}>
             <DraftForm
+              key={keptAs}
               lots={[...new Set([askedLot ?? [], free].flat())]}
               dollar={money}
-              onDone={() => setDrafting(false)}
+              keptAs={keptAs}
+              onDone={() => {
+                forgetKept(keptAs);
+                setDrafting(false);
+              }}
             />
           </Opened>
         )}

@@ -1,5 +1,5 @@
 import { Alert, Button, Group, Select, Text } from "@mantine/core";
-import { useRef, useState } from "react";
+import { useRef } from "react";
 import { Link, useLocation, useSearchParams } from "wouter";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { isSameModel } from "../../../server/protocol/hardware/gpuModels.ts";
@@ -12,6 +12,7 @@ import { useAmountInput } from "../../components/AmountField.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { countText, dateValue } from "../../format.ts";
+import { forgetKept, useKept } from "../../kept.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { agentWords } from "../../parts/fleet/agentWords.ts";
@@ -21,7 +22,7 @@ import { useIsOwn, useWhose } from "../../parts/fleet/whose.ts";
 import { DevicesPart } from "./register/DevicesPart.tsx";
 import type { EnrolledLot, Enrolling } from "./register/enrolAction.ts";
 import { LotPart, useDayOf, type LotFields } from "./register/LotPart.tsx";
-import { isGridZone, NOWHERE, SitePart } from "./register/SitePart.tsx";
+import { isGridZone, NEW_SITE, NOWHERE, SitePart } from "./register/SitePart.tsx";
 import { useDeviceList } from "./register/useDeviceList.ts";
 import { EnrolPart } from "./way/EnrolPart.tsx";
 import { LotWay } from "./way/LotWay.tsx";
@@ -62,21 +63,24 @@ function NewLot() {
   const models = useWholeList("/v1/models", "after");
   const money = useMoney();
   const { reading, add, chooseColumns, clear } = useDeviceList();
-  const [chosenSiteId, chooseSite] = useState<string | null>(null);
-  const [place, setPlace] = useState(NOWHERE);
-  const [entered, setEntered] = useState(NOTHING);
-  const cost = useAmountInput(money?.decimalCount ?? 0);
+  const [chosenSiteId, chooseSite] = useKept<string | null>("lot/site", null);
+  const [place, setPlace] = useKept("lot/place", NOWHERE);
+  const [entered, setEntered] = useKept("lot/fields", NOTHING);
+  const cost = useAmountInput(money?.decimalCount ?? 0, "", "lot/cost");
   const dayOf = useDayOf();
   const [, navigate] = useLocation();
 
-  const siteId = chosenSiteId ?? (sites.data?.length === 1 ? sites.data[0]!.siteId : null);
+  const siteIds = sites.data?.map((one) => one.siteId) ?? [];
+  const isSiteNew = chosenSiteId === NEW_SITE || sites.data?.length === 0;
+  const isMeant = (id: string) => (chosenSiteId === null ? siteIds.length === 1 : id === chosenSiteId);
+  const siteId = siteIds.find(isMeant) ?? null;
   const list = reading.kind === "read" && reading.list.faultCount === 0 ? reading.list : undefined;
   const exported = list?.models?.map(({ name }) => name) ?? [];
   const alike = models.data?.filter(({ name }) => exported.length === 1 && isSameModel(name, exported[0]!));
   const named = alike?.find(({ name }) => name === exported[0]) ?? alike?.[0];
   const fields = { ...entered, modelId: entered.modelId ?? named?.modelId ?? null };
   // A saved batch cannot know the id that its site will get days later.
-  const isWithLot = sites.data?.length === 0 && !isNamed;
+  const isWithLot = isSiteNew && !isNamed;
   const isPlaced = isWithLot && place.country !== "" && isGridZone(place.gridZone);
   const site = siteId !== null ? BigInt(siteId) : isPlaced ? { ...place, gridZone: place.gridZone.trim() } : undefined;
   const [costAssets, commissionedAt] = [money && cost.units, dayOf(fields.day)];
@@ -95,7 +99,7 @@ function NewLot() {
   const simulate = (file: File, nowAt: number) => {
     add([file]);
     document.getElementById("register")?.scrollIntoView();
-    if (place === NOWHERE) setPlace(SIMULATED.place);
+    if (place.country === "" && place.gridZone === "") setPlace(SIMULATED.place);
     if (cost.text === "") cost.set(SIMULATED.cost);
     setEntered({
       modelId: entered.modelId ?? models.data?.find(({ name }) => name === SIMULATED.model)?.modelId ?? null,
@@ -108,6 +112,7 @@ function NewLot() {
       missing={missing}
       given={list === undefined || terms === undefined || site === undefined ? undefined : { list, terms, site }}
       onEnrolled={({ lotId }) => {
+        forgetKept("lot");
         navigate(wayOf(String(lotId)));
         window.scrollTo(0, 0);
       }}
@@ -128,6 +133,7 @@ function NewLot() {
           onChoose={chooseSite}
           place={place}
           onPlace={setPlace}
+          isNew={isSiteNew}
           isWithLot={isWithLot}
         />
         <LotPart

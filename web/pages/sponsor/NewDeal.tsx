@@ -1,5 +1,5 @@
 import { Alert, Button, Group, NativeSelect, SimpleGrid, Stack, Text, Textarea, TextInput } from "@mantine/core";
-import { useMemo, useState } from "react";
+import { useMemo } from "react";
 import { writeTableInto } from "../../../server/model/deal/callPricesField.ts";
 import type { CurrencyCode } from "../../../server/model/deal/markets.ts";
 import { OWNERSHIP_WORDS } from "../../../server/model/deal/ownership.ts";
@@ -9,13 +9,25 @@ import { InEnglish } from "../../components/InEnglish.tsx";
 import { Section } from "../../components/Section.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
 import { Warning } from "../../components/Warning.tsx";
+import { useKept } from "../../kept.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { saveFile } from "../../save.ts";
 import { useDealSentence } from "../../signs.tsx";
 import { useAttempt } from "../../action/useAttempt.ts";
 import { CallPriceNotes } from "./CallPriceNotes.tsx";
 import { inCurrency } from "./currencySwitch.ts";
-import { CHOICES, fileText, firstTyped, GROUPS, readText, textOf, typedOf, type Typed } from "./dealText.ts";
+import {
+  CHOICES,
+  fileText,
+  firstTyped,
+  GROUPS,
+  labelFields,
+  readText,
+  textOf,
+  typedOf,
+  type ReadDeal,
+  type Typed,
+} from "./dealText.ts";
 import { SimulationPart } from "./SimulationPart.tsx";
 import { sponsorWords } from "./sponsorWords.ts";
 import { SubmitPart } from "./SubmitPart.tsx";
@@ -29,12 +41,12 @@ export function NewDeal({ startOn }: { startOn: string }) {
   const { language } = useLanguage();
   const sentence = useDealSentence();
   const english = useDealSentence("en");
-  const [typed, setTyped] = useState(() => firstTyped(startOn));
-  const [file, setFile] = useState<string>();
+  const [typed, setTyped] = useKept("deal/form", firstTyped(startOn));
+  const [file, setFile] = useKept<string | undefined>("deal/file", undefined);
   const { attempt, failure } = useAttempt();
   const text = useMemo(() => file ?? textOf(typed), [file, typed]);
   const read = useMemo(() => readText(text), [text]);
-  const { deal, faults, summary, notes, yieldToWorst, refusals = [], acceptedRisks = [] } = read;
+  const { deal, faults, fieldFaults, summary, notes, yieldToWorst, refusals = [], acceptedRisks = [] } = read;
   const asTyped = useMemo(() => (file === undefined ? undefined : typedOf(file)), [file]);
   const toggle = () => {
     if (asTyped !== undefined) setTyped(asTyped);
@@ -48,7 +60,7 @@ export function NewDeal({ startOn }: { startOn: string }) {
       <Section title={words.describe} lead={words.describeLead}>
         <Stack gap="sm">
           {file === undefined ? (
-            <DealForm typed={typed} onChange={setTyped} />
+            <DealForm typed={typed} faults={fieldFaults} onChange={setTyped} />
           ) : (
             <Textarea
               label={words.file}
@@ -62,11 +74,15 @@ export function NewDeal({ startOn }: { startOn: string }) {
           )}
           {faults.length > 0 && (
             <Alert color="red" title={words.faults} data-testid="faults">
-              {faults.map((fault) => (
-                <Text key={fault} size="sm" lang="en" style={{ overflowWrap: "anywhere" }}>
-                  {fault}
-                </Text>
-              ))}
+              {file === undefined ? (
+                <FieldFaults typed={typed} example={firstTyped(startOn)} faults={fieldFaults} />
+              ) : (
+                faults.map((fault) => (
+                  <Text key={fault} size="sm" lang="en" style={{ overflowWrap: "anywhere" }}>
+                    {fault}
+                  </Text>
+                ))
+              )}
             </Alert>
           )}
           {refusals.length > 0 && (
@@ -92,7 +108,7 @@ export function NewDeal({ startOn }: { startOn: string }) {
           )}
           {notes.map((note, index) => (
             <Warning key={index} lang="en">
-              {english(note)}
+              {english(file === undefined ? labelFields(note, sponsorWords.en.fields) : note)}
             </Warning>
           ))}
           {deal !== undefined && (
@@ -130,7 +146,28 @@ export function NewDeal({ startOn }: { startOn: string }) {
   );
 }
 
-function DealForm({ typed, onChange }: { typed: Typed; onChange: (typed: Typed) => void }) {
+interface FormState {
+  typed: Typed;
+  faults: ReadDeal["fieldFaults"];
+}
+
+/** The rules of a deal are in English, so another language gets an example too. */
+function FieldFaults({ typed, example, faults = new Map() }: FormState & { example: Typed }) {
+  const words = useWords(sponsorWords);
+  const { language } = useLanguage();
+  const labels = sponsorWords.en.fields;
+  return [...faults].map(([name, rule]) => (
+    <Text key={name ?? ""} size="sm" style={{ overflowWrap: "anywhere" }}>
+      {name !== undefined && language !== "en" && words.checkField(words.fields[name], String(example[name]))}
+      <span lang="en">
+        {name === undefined ? sponsorWords.en.deal : `${labels[name]} is ${JSON.stringify(typed[name])}`}:{" "}
+        {labelFields(rule, labels)}
+      </span>
+    </Text>
+  ));
+}
+
+function DealForm({ typed, faults, onChange }: FormState & { onChange: (typed: Typed) => void }) {
   const words = useWords(sponsorWords);
   const labels: Record<string, string> = {
     ...words.owners,
@@ -145,6 +182,7 @@ function DealForm({ typed, onChange }: { typed: Typed; onChange: (typed: Typed) 
     const input = {
       label: words.fields[name],
       value: typed[name],
+      error: faults?.has(name),
       onChange: ({ currentTarget: { value } }: { currentTarget: { value: string } }) =>
         onChange(name === "currency" ? inCurrency(typed, value as CurrencyCode) : { ...typed, [name]: value }),
     };

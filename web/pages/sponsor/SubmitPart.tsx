@@ -1,6 +1,5 @@
 import { FileInput, Group, SimpleGrid, TextInput } from "@mantine/core";
 import { isAddress } from "ethers";
-import { useState } from "react";
 import { useLocation } from "wouter";
 import type { Text as Wording } from "../../../server/actions/figures.ts";
 import {
@@ -20,6 +19,7 @@ import { Hint } from "../../components/Hint.tsx";
 import { Section } from "../../components/Section.tsx";
 import { useDemo } from "../../demo/useDemo.ts";
 import { readDocument } from "../../documentFile.ts";
+import { forgetKept, useKept } from "../../kept.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { documentWords } from "../../words/documents.ts";
@@ -32,10 +32,10 @@ export function SubmitPart({ text, deal, isRefused }: { text: string; deal: Deal
   const { account, viewer } = useWallet();
   const demo = useDemo();
   const [, navigate] = useLocation();
-  const [typed, setTyped] = useState<Record<string, string>>({});
+  const [typed, setTyped] = useKept<Record<string, string>>("deal/parties", {});
   const { staysHere, remove } = useWords(documentWords);
-  const [contracts, setContracts] = useState<Record<number, File | undefined>>({});
-  const [documents, setDocuments] = useState<File[]>([]);
+  const [contracts, setContracts] = useKept<Record<number, File | undefined>>("deal/contracts", {}, { hasFiles: true });
+  const [documents, setDocuments] = useKept<File[]>("deal/documents", [], { hasFiles: true });
   const party = (key: string, label: Wording, byDefault = "") => ({ key, label, address: typed[key] ?? byDefault });
   const operator = party("operator", APPLYING.operator, demo?.operator ?? account);
   const lessees =
@@ -60,7 +60,10 @@ export function SubmitPart({ text, deal, isRefused }: { text: string; deal: Deal
       };
       return await planSubmission(context, { ...given, deal: withDocuments(text, files) });
     },
-    (outcome) => navigate(`/sponsor/${(outcome as { applicationId: string }).applicationId}`),
+    (outcome) => {
+      forgetKept("deal");
+      navigate(`/sponsor/${(outcome as { applicationId: string }).applicationId}`);
+    },
   );
   return (
     <Section

@@ -17,6 +17,8 @@ export type Typed = Record<keyof ReturnType<typeof typedIn>, string | number>;
 
 export interface ReadDeal extends Omit<Review, "faults"> {
   readonly faults: readonly string[];
+  /** The rule that each field breaks, if the form has written the file. A rule of no field is under `undefined`. */
+  readonly fieldFaults?: ReadonlyMap<keyof Typed | undefined, string>;
 }
 
 /** The values of the fields that are chosen from a list. */
@@ -42,35 +44,56 @@ export function firstTyped(startOn: string): Typed {
   return typedIn(dealTemplate(startOn));
 }
 
+/** The places of the fields that the file has as they are typed. */
+const PLACES = {
+  ...placeUnder("", "title", "ownership", "start", "termMonths", "paymentFrequency"),
+  ...placeUnder("", "reserveMonths", "callableMonth", "minDscr"),
+  ...placeUnder("/lots/0", "model", "gpus", "country", "cost"),
+  ...placeUnder("/lots/0/lease", "rentPerGpuHour", "freeMonths", "stepDownPerYear", "dueDays"),
+  ...placeUnder("/classes/0", "principal", "coupon"),
+};
+
+function placeUnder<Name extends string>(place: string, ...names: Name[]) {
+  return Object.fromEntries(names.map((name) => [name, `${place}/${name}`])) as Record<Name, string>;
+}
+
+const FIELDS_BY_PLACE = new Map<string, keyof Typed>([
+  ...Object.entries(PLACES).map(([name, place]) => [place, name as keyof Typed] as const),
+  ["/name", "title"],
+  ["/currency", "currency"],
+  ["/currency/perDollar", "perDollar"],
+  ["/calendar", "calendar"],
+  ["/classes/0/target", "principal"],
+  ["/callPricesBps", "callableMonth"],
+  ["/operatingCosts", "costPayer"],
+]);
+
+/** A sentence about the form's file, with the labels of the fields for their places. */
+export function labelFields(text: string, labels: Record<keyof Typed, string>): string {
+  return text.replace(/(?<![^\s(])(?:\/\w+)+/g, (place) => {
+    const name = FIELDS_BY_PLACE.get(place);
+    return name === undefined ? place : labels[name];
+  });
+}
+
 /** The form's fields in a file of any shape. */
 function typedIn(json: unknown) {
   const valueAt = (path: string) =>
-    path.split("/").reduce((value, key) => (value as Record<string, unknown> | undefined)?.[key], json);
+    path
+      .split("/")
+      .slice(1)
+      .reduce((value, key) => (value as Record<string, unknown> | undefined)?.[key], json);
   const at = (path: string, otherwise: string | number = "") => {
     const value = valueAt(path);
     return typeof value === "string" || typeof value === "number" ? value : otherwise;
   };
-  const under = <Key extends string>(place: string, ...keys: Key[]) =>
-    Object.fromEntries(keys.map((key) => [key, at(place + key)])) as Record<Key, string | number>;
+  const entries = Object.entries(PLACES).map(([name, place]) => [name, at(place)]);
   return {
-    ...under(
-      "",
-      "title",
-      "ownership",
-      "start",
-      "termMonths",
-      "paymentFrequency",
-      "reserveMonths",
-      "callableMonth",
-      "minDscr",
-    ),
-    ...under("lots/0/", "model", "gpus", "country", "cost"),
-    ...under("lots/0/lease/", "rentPerGpuHour", "freeMonths", "stepDownPerYear", "dueDays"),
-    ...under("classes/0/", "principal", "coupon"),
-    currency: at("currency/code", at("currency")),
-    perDollar: at("currency/perDollar", "1"),
-    calendar: at("calendar", "none"),
-    costPayer: valueAt("lots/0/lease/tripleNet") === true ? "lessee" : "operator",
+    ...(Object.fromEntries(entries) as Record<keyof typeof PLACES, string | number>),
+    currency: at("/currency/code", at("/currency")),
+    perDollar: at("/currency/perDollar", "1"),
+    calendar: at("/calendar", "none"),
+    costPayer: valueAt("/lots/0/lease/tripleNet") === true ? "lessee" : "operator",
   };
 }
 
@@ -145,7 +168,9 @@ export function readText(text: string): ReadDeal {
   try {
     const review = reviewOf(jsonOf(new TextEncoder().encode(text), parseWithRepeats));
     const faults = review.faults.map(({ path, value, rule }) => faultText(path, value, rule));
-    return { ...review, faults };
+    // A word in the place of the debt is first read as its kind of repayment, so the last fault of a field counts.
+    const fieldFaults = new Map(review.faults.map(({ path, rule }) => [FIELDS_BY_PLACE.get(path), rule]));
+    return { ...review, faults, fieldFaults };
   } catch (error) {
     if (!(error instanceof FileFault)) throw error;
     return { deal: undefined, faults: [error.in("JSON")], summary: [], notes: [] };

@@ -4,7 +4,7 @@ import { withLabels } from "../../words/labels.ts";
 export const sponsorWords = withLabels({
   en: {
     title: "Raise a facility",
-    lead: "Describe a deal, see how it fares, and submit it to the risk manager and the issuer. It stays in your browser until then.",
+    lead: "Describe a deal, see how it fares, and submit it to the risk manager and the issuer. Until then it is kept only in this tab.",
     applications: "Applications",
     application: (applicationId: string) => `Application ${applicationId}`,
     deal: "Deal",
@@ -44,6 +44,7 @@ export const sponsorWords = withLabels({
       minDscr: "Cash trap below a DSCR of",
       callableMonth: "Callable from month (optional)",
     },
+    checkField: (label: string, example: string) => `Check "${label}"${example && `, such as ${example}`}. `,
     writeCallPrices: "Write the proposed call prices",
     owners: { purchase: "the investors (purchase)", loan: "the operator (loan)" },
     frequencies: { monthly: "monthly", quarterly: "quarterly", "half-yearly": "half-yearly" },
@@ -116,7 +117,7 @@ export const sponsorWords = withLabels({
   },
   ja: {
     title: "案件を組成",
-    lead: "案件を入力して試算し、リスク担当と発行者に申請します。申請するまで、内容はブラウザの外に出ません。",
+    lead: "案件を入力して試算し、リスク担当と発行者に申請します。申請するまで、内容はこのタブにのみ保存されます。",
     applications: "申請一覧",
     application: (applicationId) => `申請${applicationId}`,
     deal: "案件",
@@ -156,6 +157,7 @@ export const sponsorWords = withLabels({
       minDscr: "資金留保となるDSCR（元利金カバー率）",
       callableMonth: "期限前償還の開始月（任意）",
     },
+    checkField: (label, example) => `「${label}」を見直してください${example && `（入力例：${example}）`}。`,
     writeCallPrices: "提案する償還価格表を書き込む",
     owners: { purchase: "投資家（買取）", loan: "GPU事業者（融資）" },
     frequencies: { monthly: "毎月", quarterly: "四半期ごと", "half-yearly": "半年ごと" },

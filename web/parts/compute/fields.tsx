@@ -7,6 +7,7 @@ import { typedCount } from "../../../server/wording/typedAmount.ts";
 import type { AmountInput } from "../../components/AmountField.tsx";
 import { useDemo } from "../../demo/useDemo.ts";
 import { countText, localTimeText } from "../../format.ts";
+import { useKept } from "../../kept.ts";
 import { useLanguage } from "../../language.tsx";
 import { useFormatter } from "./formatter.tsx";
 
@@ -25,8 +26,8 @@ export function unitsOr({ text, typed }: AmountInput, otherwise?: bigint): bigin
   return typed.kind === "amount" ? typed.units : undefined;
 }
 
-export function useCount(first: number | string, most: number, least = 1) {
-  const [text, set] = useState(String(first));
+export function useCount(first: number | string, most: number, least = 1, keptAs?: string) {
+  const [text, set] = useKept(keptAs, String(first));
   const count = typedCount(text, least, most);
   return { text, set, least, most, count, isMalformed: count === undefined && text !== "" };
 }

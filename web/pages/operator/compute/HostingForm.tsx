@@ -4,6 +4,7 @@ import type { Series } from "../../../../server/schemas/compute/series.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { useIsOlderSystem } from "../../../api/olderSystem.ts";
+import { forgetKept } from "../../../kept.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { seriesFacts } from "../../../parts/compute/facts.ts";
 import { Fields } from "../../../parts/compute/fields.tsx";
@@ -16,7 +17,8 @@ export function HostingForm({ series }: { series: Series }) {
   const { language } = useLanguage();
   const hosting = series.hosting!;
   const facts = { series: seriesFacts(series) };
-  const bastion = useBastion(hosting);
+  const keptAs = `bastion/${series.seriesId}`;
+  const bastion = useBastion(keptAs, hosting);
   const buyers = useAccounts();
   const isOlderSystem = useIsOlderSystem();
   const selling = hosting.isPaused ? RESUME : PAUSE;
@@ -28,7 +30,10 @@ export function HostingForm({ series }: { series: Series }) {
       {hosting.isPaused && <Text size="sm">{words.paused}</Text>}
       <Group>
         <ActionButton
-          action={planned(BASTION.title, (context) => BASTION.plan(context, { ...facts, ...bastion.value! }))}
+          action={{
+            ...planned(BASTION.title, (context) => BASTION.plan(context, { ...facts, ...bastion.value! })),
+            onDone: () => forgetKept(keptAs),
+          }}
           disabled={bastion.value === undefined}
         />
         {!(isOlderSystem && hosting.isPaused) && (

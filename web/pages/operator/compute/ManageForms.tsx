@@ -21,6 +21,7 @@ import { fetchAnswer } from "../../../api/api.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { clearing } from "../../../components/clearing.ts";
 import { spanText } from "../../../format.ts";
+import { forgetKept } from "../../../kept.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { ChosenPanel } from "../../../parts/compute/Chosen.tsx";
 import { seriesFacts } from "../../../parts/compute/facts.ts";
@@ -67,8 +68,10 @@ function FloorForm({ series }: { series: Series }) {
   const { floor } = series;
   const { money } = useFormatter();
   const words = useWords(sellingWords);
-  const least = useAmountInput(money.decimalCount, textOfAmount(BigInt(floor.minAssets), money.decimalCount));
-  const power = usePowerPrices(floor.centsPerMWh);
+  const keptAs = `floor/${series.seriesId}`;
+  const present = textOfAmount(BigInt(floor.minAssets), money.decimalCount);
+  const least = useAmountInput(money.decimalCount, present, `${keptAs}/least`);
+  const power = usePowerPrices(floor.centsPerMWh, `${keptAs}/power`);
   const action = planned(FLOOR.title, (context) =>
     FLOOR.plan(context, {
       series: seriesFacts(series),
@@ -77,7 +80,10 @@ function FloorForm({ series }: { series: Series }) {
     }),
   );
   return (
-    <Form action={action} disabled={least.units === undefined || power.centsPerMWh === undefined}>
+    <Form
+      action={{ ...action, onDone: () => forgetKept(keptAs) }}
+      disabled={least.units === undefined || power.centsPerMWh === undefined}
+    >
       <Fields>
         <AmountField label={words.leastPrice} input={least} unit={money.unit} />
         <PowerPriceField input={power} />

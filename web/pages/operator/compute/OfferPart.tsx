@@ -1,5 +1,4 @@
 import { Alert, Checkbox, Group, NativeSelect, Stack, TextInput } from "@mantine/core";
-import { useState } from "react";
 import { HOSTING } from "../../../../server/actions/compute/hosting.ts";
 import { OFFER, PARTS } from "../../../../server/actions/compute/offer.ts";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
@@ -14,6 +13,7 @@ import { Fold } from "../../../components/Fold.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty, Loading } from "../../../components/States.tsx";
 import { percentText } from "../../../format.ts";
+import { forgetKept, useKept } from "../../../kept.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { CountField, Fields } from "../../../parts/compute/fields.tsx";
 import { seriesWords } from "../../../parts/compute/seriesWords.ts";
@@ -32,7 +32,7 @@ export function OfferPart({ seller }: { seller: string }) {
   const words = useWords(sellingWords);
   const lots = useWholeList("/v1/lots", "after", { query: { operator: seller, evidenceClass: 1, limit: 200 } });
   const models = useApiQuery("/v1/models", { query: { limit: 200 } });
-  const [lotId, setLotId] = useState<string>();
+  const [lotId, setLotId] = useKept("offer/lot", "");
   const nameOf = (lot: LotDetail) =>
     words.lotName(lot.lotId, String(lot.gpuCount), lot.modelName) + (lot.leaseId === null ? "" : ` (${words.leased})`);
   return (
@@ -144,7 +144,10 @@ function OfferForm({ lot, indexAssets }: { lot: LotDetail; indexAssets: bigint |
         </Fields>
       </Fold>
       <Group>
-        <ActionButton action={action} disabled={offer === undefined} />
+        <ActionButton
+          action={{ ...action, onDone: () => forgetKept(`offer/${lot.lotId}`) }}
+          disabled={offer === undefined}
+        />
       </Group>
     </>
   );

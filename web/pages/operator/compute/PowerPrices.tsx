@@ -1,9 +1,9 @@
 import { SimpleGrid, TextInput } from "@mantine/core";
-import { useState } from "react";
 import { powerCentsIn } from "../../../../server/actions/compute/fields.ts";
 import { textOfAmount } from "../../../amount.ts";
 import { Fold } from "../../../components/Fold.tsx";
 import { amountText } from "../../../format.ts";
+import { useKept } from "../../../kept.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { sellingWords } from "./sellingWords.ts";
 
@@ -11,10 +11,13 @@ const CENT_DIGIT_COUNT = 2;
 const MAX_CENTS = 0xffff_ffffn;
 
 /** The 24 power prices of a floor. `centsPerMWh` is undefined while one of them cannot be read. */
-export function usePowerPrices(first: readonly number[]) {
+export function usePowerPrices(first: readonly number[], keptAs: string) {
   const words = useWords(sellingWords);
   const { language } = useLanguage();
-  const [texts, set] = useState(() => first.map((cents) => textOfAmount(BigInt(cents), CENT_DIGIT_COUNT)));
+  const [texts, set] = useKept(
+    keptAs,
+    first.map((cents) => textOfAmount(BigInt(cents), CENT_DIGIT_COUNT)),
+  );
   const read = texts.map(centsOf);
   const centsPerMWh = read.every((cents) => cents !== undefined) ? read : undefined;
   const dollars = (cents: number) => amountText(BigInt(cents), CENT_DIGIT_COUNT, language);

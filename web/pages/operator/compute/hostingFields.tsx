@@ -8,6 +8,7 @@ import type { Hosting } from "../../../../server/schemas/compute/series.ts";
 import { bastionIn } from "../../../../server/protocol/compute/ssh.ts";
 import { sshKeyIn } from "../../../../server/protocol/compute/sshKey.ts";
 import { addressTexts, typedAddress } from "../../../../server/wording/typedAddress.ts";
+import { useKept } from "../../../kept.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { sellingWords } from "./sellingWords.ts";
 
@@ -16,8 +17,8 @@ import { sellingWords } from "./sellingWords.ts";
 const PLAIN = { autoComplete: "off", spellCheck: false, classNames: { input: "mono" } };
 
 /** The accounts in a text, with commas or spaces between them. `accounts` is undefined if it has anything else. */
-export function useAccounts(first = "") {
-  const [text, set] = useState(first);
+export function useAccounts(first = "", keptAs?: string) {
+  const [text, set] = useKept(keptAs, first);
   const parts = addressTexts(text)
     .filter((part) => part !== "")
     .map(typedAddress);
@@ -49,17 +50,26 @@ export function AccountsField(props: {
 }
 
 /** `value` is undefined until the fields name a bastion. */
-export function useBastion(first?: Hosting) {
-  const [address, setAddress] = useState(first?.bastion?.endpoint ?? "");
-  const [keyText, setKeyText] = useState(first?.bastion?.hostKey ?? "");
-  const daemons = useAccounts(first?.daemon === ZeroAddress ? "" : first?.daemon);
+export function useBastion(keptAs: string, first?: Hosting) {
+  const [address, setAddress] = useKept(`${keptAs}/address`, first?.bastion?.endpoint ?? "");
+  // A text that is no public key may be a private one, so it is not stored.
+  const [keptKey, keepKey] = useKept(`${keptAs}/key`, first?.bastion?.hostKey ?? "");
+  const [keyText, showKey] = useState(keptKey);
+  const setKeyText = (text: string) => {
+    showKey(text);
+    keepKey(sshKeyIn(text) ?? "");
+  };
+  const daemons = useAccounts(first?.daemon === ZeroAddress ? "" : first?.daemon, `${keptAs}/daemon`);
   const [bastion, hostKey] = [address.trim(), sshKeyIn(keyText)];
   const isReachable = hostKey !== undefined && bastionIn(bastion, hostKey) !== undefined;
   const [daemon = ZeroAddress, ...others] = daemons.accounts ?? [];
   const isWhole = isReachable && daemons.accounts !== undefined && others.length === 0;
-  const [machine, setMachine] = useState(byPart((part) => first?.machine[part] ?? ""));
-  const stated = byPart((part) => machine[part].trim() || undefined);
-  const badParts = MACHINE_PARTS.filter((part) => stated[part] !== undefined && !isStatement(part, stated[part]));
+  const [machine, setMachine] = useKept(
+    `${keptAs}/machine`,
+    byPart((part) => first?.machine[part] ?? ""),
+  );
+  const stated = byPart((part) => machine[part].trim().replace(/\s+/g, " "));
+  const badParts = MACHINE_PARTS.filter((part) => stated[part] !== "" && !isStatement(part, stated[part]));
   const value = isWhole && badParts.length === 0 ? { bastion, hostKey, daemon, ...stated } : undefined;
   return {
     address,

@@ -1,4 +1,3 @@
-import { useState } from "react";
 import { powerPricesIn } from "../../../../server/actions/compute/fields.ts";
 import { HOST_GPU_COUNT } from "../../../../server/actions/compute/hosting.ts";
 import { bondOf, limitsFor, OFFER, PARTS, type Offer } from "../../../../server/actions/compute/offer.ts";
@@ -14,6 +13,7 @@ import { unitsOr, useCount } from "../../../parts/compute/fields.tsx";
 import { useFormatter } from "../../../parts/compute/formatter.tsx";
 import { useAccounts, useBastion } from "./hostingFields.tsx";
 import { usePowerPrices } from "./PowerPrices.tsx";
+import { useKept } from "../../../kept.ts";
 
 // The state of the form that offers a lot: its fields, their defaults, and the series that they describe.
 
@@ -40,37 +40,42 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
   const { money, nextAt } = useFormatter();
   const { decimalCount } = money;
   const todayAt = nextAt - (nextAt % DAY_SEC);
-  const [firstDay, setFirstDay] = useState(dateValue(todayAt));
-  const [interconnect, setInterconnect] = useState(first("interconnect"));
-  const [isHosted, setHosted] = useState(false);
+  const keptAs = (name: string) => `offer/${lot.lotId}/${name}`;
+  const [firstDay, setFirstDay] = useKept(keptAs("firstDay"), dateValue(todayAt));
+  const [interconnect, setInterconnect] = useKept(keptAs("interconnect"), first("interconnect"));
+  const [isHosted, setHosted] = useKept(keptAs("isHosted"), false);
   const expiresAt = Math.min(
     ...lot.levels.filter(({ level }) => level <= lot.evidenceClass).map((one) => Number(one.expiresAt)),
   );
   const attestedDayCount = Math.max(1, Math.floor((expiresAt - todayAt) / DAY_SEC));
   const mostCount = Math.min(lot.gpuCount, MAX_GPU_COUNT);
   const inputs = {
-    days: useCount(Math.min(Number(first("days")), attestedDayCount), MAX_DAY_COUNT),
-    gpus: useCount(mostCount, mostCount),
-    firstDevice: useCount(first("firstDevice"), lot.gpuCount - 1, 0),
-    auctioned: useCount(0, mostCount, 0),
-    evidence: useCount(lot.evidenceClass, lot.evidenceClass),
-    start: useAmountInput(decimalCount, indexAssets === undefined ? "" : textOfAmount(indexAssets, decimalCount)),
-    least: useAmountInput(decimalCount),
-    cap: useAmountInput(decimalCount),
-    bond: useAmountInput(decimalCount),
-    power: usePowerPrices(powerPricesIn(first("powerPrice")).map(Number)),
-    availability: useAmountInput(PERCENT_DIGIT_COUNT, first("availability")),
-    flexibility: useAmountInput(PERCENT_DIGIT_COUNT, first("flexibility")),
-    refundCap: useAmountInput(PERCENT_DIGIT_COUNT, first("refundCap")),
-    penalty: useAmountInput(PERCENT_DIGIT_COUNT, first("penalty")),
-    target: useAmountInput(PERCENT_DIGIT_COUNT, first("target")),
-    step: useAmountInput(PERCENT_DIGIT_COUNT, first("step")),
-    notice: useCount(firstHourCount("notice"), 720),
-    maintenanceCount: useCount(first("maintenanceWindows"), 72, 0),
-    maintenanceHours: useCount(firstHourCount("maintenanceLength"), 72),
-    bastion: useBastion(),
-    hostGpus: useCount(Math.min(Number(HOST_GPU_COUNT), mostCount), MAX_HOST_GPU_COUNT),
-    buyers: useAccounts(),
+    days: useCount(Math.min(Number(first("days")), attestedDayCount), MAX_DAY_COUNT, 1, keptAs("days")),
+    gpus: useCount(mostCount, mostCount, 1, keptAs("gpus")),
+    firstDevice: useCount(first("firstDevice"), lot.gpuCount - 1, 0, keptAs("firstDevice")),
+    auctioned: useCount(0, mostCount, 0, keptAs("auctioned")),
+    evidence: useCount(lot.evidenceClass, lot.evidenceClass, 1, keptAs("evidence")),
+    start: useAmountInput(
+      decimalCount,
+      indexAssets === undefined ? "" : textOfAmount(indexAssets, decimalCount),
+      keptAs("start"),
+    ),
+    least: useAmountInput(decimalCount, "", keptAs("least")),
+    cap: useAmountInput(decimalCount, "", keptAs("cap")),
+    bond: useAmountInput(decimalCount, "", keptAs("bond")),
+    power: usePowerPrices(powerPricesIn(first("powerPrice")).map(Number), keptAs("power")),
+    availability: useAmountInput(PERCENT_DIGIT_COUNT, first("availability"), keptAs("availability")),
+    flexibility: useAmountInput(PERCENT_DIGIT_COUNT, first("flexibility"), keptAs("flexibility")),
+    refundCap: useAmountInput(PERCENT_DIGIT_COUNT, first("refundCap"), keptAs("refundCap")),
+    penalty: useAmountInput(PERCENT_DIGIT_COUNT, first("penalty"), keptAs("penalty")),
+    target: useAmountInput(PERCENT_DIGIT_COUNT, first("target"), keptAs("target")),
+    step: useAmountInput(PERCENT_DIGIT_COUNT, first("step"), keptAs("step")),
+    notice: useCount(firstHourCount("notice"), 720, 1, keptAs("notice")),
+    maintenanceCount: useCount(first("maintenanceWindows"), 72, 0, keptAs("maintenanceCount")),
+    maintenanceHours: useCount(firstHourCount("maintenanceLength"), 72, 1, keptAs("maintenanceHours")),
+    bastion: useBastion(keptAs("bastion")),
+    hostGpus: useCount(Math.min(Number(HOST_GPU_COUNT), mostCount), MAX_HOST_GPU_COUNT, 1, keptAs("hostGpus")),
+    buyers: useAccounts("", keptAs("buyers")),
   };
 
   const bpsOf = (name: PartName) => {

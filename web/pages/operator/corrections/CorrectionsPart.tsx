@@ -10,6 +10,7 @@ import { AmountField, useAmountInput } from "../../../components/AmountField.tsx
 import { Hint } from "../../../components/Hint.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { dateValue } from "../../../format.ts";
+import { useKept } from "../../../kept.ts";
 import { useWords } from "../../../language.tsx";
 import type { Money } from "../../../parts/fleet/money.ts";
 import { useDayOf } from "../register/LotPart.tsx";
@@ -55,7 +56,7 @@ const NO_ROW: ReplacedRow = { old: "", uuid: "", serial: "" };
 
 function ReplaceForm({ lotId }: { lotId: string }) {
   const words = useWords(correctionWords);
-  const [row, setRow] = useState(NO_ROW);
+  const [row, setRow] = useKept(`replacement/${lotId}`, NO_ROW);
   const action = planned(words.replace, async (context) => {
     const { planReplacing } = await import("./replacing.ts");
     return await planReplacing(context, BigInt(lotId), row);

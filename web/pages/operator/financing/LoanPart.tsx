@@ -1,6 +1,5 @@
 import { Alert, Button, Group, List, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
-import { useState } from "react";
 import { Link } from "wouter";
 import { listApplications } from "../../../../server/actions/openLists.ts";
 import type { Text as Texts } from "../../../../server/actions/figures.ts";
@@ -31,6 +30,7 @@ import { Section } from "../../../components/Section.tsx";
 import { Empty, Loading } from "../../../components/States.tsx";
 import { WalletFailure } from "../../../components/WalletFailure.tsx";
 import { amountText } from "../../../format.ts";
+import { forgetKept, useKept } from "../../../kept.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { saveFile } from "../../../save.ts";
 import { useSentence, useUnitText } from "../../../signs.tsx";
@@ -92,7 +92,7 @@ function Standing({ lot: { lotId, leaseId } }: { lot: LotDetail }) {
           {words.declined(last.applicationId, last.closing.reason)}
         </Alert>
       )}
-      <Proposed lotId={lotId} isLeased={leaseId !== null} />
+      <Proposed key={lotId} lotId={lotId} isLeased={leaseId !== null} />
     </>
   );
 }
@@ -115,10 +115,14 @@ function Proposed({ lotId, isLeased }: { lotId: string; isLeased: boolean }) {
   const sentence = useSentence();
   const words = useWords(financingWords);
   const { language } = useLanguage();
-  const [typed, setTyped] = useState<Record<string, string>>({});
+  const [typed, setTyped] = useKept<Record<string, string>>(`loan/${lotId}`, {});
   const [texts] = useDebouncedValue(typed, TYPING_MS);
   const { data, error } = useChainQuery(["loan", lotId, isLeased, texts], async (context) => {
-    const { rent, ...wishes } = await readFields(ESTIMATE_FIELDS, context, givenOf(texts));
+    const { rent, ...wishes } = await readFields(
+      ESTIMATE_FIELDS,
+      context,
+      givenOf(isLeased ? { ...texts, rent: "" } : texts),
+    );
     if (!isLeased && rent === undefined) return null;
     const proposal = await proposeLoan(context, BigInt(lotId), wishes, isLeased ? undefined : rent);
     const depositAssets = await missingDepositOf(context, BigInt(lotId));
@@ -214,7 +218,11 @@ function TermSheet({ proposal, missing, deposit, hasCredential, isStale }: TermS
           {applyHint(format.day(String(proposal.loan.closingAt)))} {deposit !== undefined && paysDeposit(deposit)}{" "}
           {!hasCredential && <Link href="/start">{needsCredential}</Link>}
         </Text>
-        <ActionButton size="md" action={{ ...apply, closesWhenDone: true }} disabled={missing.length > 0 || isStale} />
+        <ActionButton
+          size="md"
+          action={{ ...apply, closesWhenDone: true, onDone: () => forgetKept(`loan/${proposal.leased.lotId}`) }}
+          disabled={missing.length > 0 || isStale}
+        />
       </Group>
       <div>
         <Fold title={words.terms}>

@@ -24,6 +24,7 @@ import { Fold } from "../../../components/Fold.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { countText, dateValue } from "../../../format.ts";
 import { useDemo } from "../../../demo/useDemo.ts";
+import { useKept } from "../../../kept.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useChainReader } from "../../../wallet/useChain.ts";
 import { fieldWords } from "../../../words/field.ts";
@@ -40,24 +41,28 @@ const ASKED: readonly DraftField[] = ["lotId", "lessee", "startDay", "months", "
 interface DraftFormProps {
   lots: readonly LotDetail[];
   dollar: Money;
+  /** The name under which the typed terms are kept. */
+  keptAs: string;
   onDone: () => void;
 }
 
 /** A form to draft a lease on one of the operator's free lots. */
-export function DraftForm({ lots, dollar, onDone }: DraftFormProps) {
+export function DraftForm({ lots, dollar, keptAs, onDone }: DraftFormProps) {
   const errorText = useErrorText();
   const words = useWords(draftWords);
   const amounts = useWords(fieldWords);
   const { language } = useLanguage();
   const client = useQueryClient();
   const { currencies = [], facilities, coinOf } = useCoins();
-  const [chosenAsset, chooseAsset] = useState(dollar.asset);
+  const [chosenAsset, chooseAsset] = useKept(`${keptAs}/asset`, dollar.asset);
   const demo = useDemo();
   const summary = useApiQuery("/v1/summary").data;
   const nowAt = BigInt(summary?.chainTimeAt ?? 0);
-  const [entered, setEntered] = useState<Partial<DraftFields>>({});
+  const [entered, setEntered] = useKept<Partial<DraftFields>>(`${keptAs}/terms`, {});
   const startDay = summary === undefined ? "" : dateValue(Number(nowAt) + DAY_SEC);
-  const fields = { ...USUAL, lotId: lots[0]?.lotId ?? "", lessee: demo?.lessee ?? "", startDay, ...entered };
+  // A lot that was chosen may have been leased since.
+  const lot = lots.find(({ lotId }) => lotId === (entered.lotId ?? lots[0]!.lotId));
+  const fields = { ...USUAL, lessee: demo?.lessee ?? "", startDay, ...entered, lotId: lot?.lotId ?? "" };
   const [salt] = useState(() => hexOf(crypto.getRandomValues(new Uint8Array(32))));
   const [isTried, setTried] = useState(false);
   // Each try that fails at a folded field opens the fold anew.
@@ -69,7 +74,6 @@ export function DraftForm({ lots, dollar, onDone }: DraftFormProps) {
   const [found, setFound] = useState<{ lotId: string; en: string; ja: string; isAccepted: boolean }>();
   const stop = fields.pricing !== "TakeOrPay" && found?.lotId === fields.lotId ? found : undefined;
 
-  const lot = lots.find(({ lotId }) => lotId === fields.lotId);
   const models = useApiQuery("/v1/models", fields.pricing === "IndexLinked" ? { query: { limit: 200 } } : null).data;
   const model = models?.items.find(({ modelId }) => modelId === lot?.modelId);
   const payee = lot === undefined ? "" : (lot.lienHolder ?? lot.operator);

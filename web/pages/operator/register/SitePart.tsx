@@ -20,6 +20,8 @@ export interface Place {
 }
 
 export const NOWHERE: Place = { country: "", gridZone: "" };
+/** The choice of the site that is typed, in place of a site's id. */
+export const NEW_SITE = "new";
 
 export function isGridZone(text: string): boolean {
   return text.trim() !== "" && new TextEncoder().encode(text.trim()).length <= 31;
@@ -28,29 +30,30 @@ export function isGridZone(text: string): boolean {
 interface PlaceProps {
   place: Place;
   onPlace: (place: Place) => void;
-  /** The site is registered together with the lot, so it has no button of its own. */
-  isWithLot: boolean;
+  onChoose: (siteId: string | null) => void;
 }
 
 interface SitePartProps extends PlaceProps {
   account: string | undefined;
   sites: ListAnswer<Site>;
   siteId: string | null;
-  onChoose: (siteId: string | null) => void;
+  isNew: boolean;
+  /** A new site is registered together with the lot. */
+  isWithLot: boolean;
 }
 
 /** The site of a lot: one of the account's sites or a new one. */
-export function SitePart({ account, sites, siteId, onChoose, ...placing }: SitePartProps) {
+export function SitePart({ account, sites, siteId, isNew, isWithLot, ...placing }: SitePartProps) {
+  const { onChoose } = placing;
   const words = useWords(registerWords);
   const { language } = useLanguage();
-  const [isNew, setNew] = useState(false);
   const [isAsked, setAsked] = useState(false);
   const open = (
     <Button
       size="xs"
       variant="default"
       onClick={() => {
-        setNew(!isNew);
+        onChoose(isNew ? null : NEW_SITE);
         setAsked(true);
       }}
       aria-expanded={isNew}
@@ -73,15 +76,16 @@ export function SitePart({ account, sites, siteId, onChoose, ...placing }: SiteP
                   label: words.siteOption(site.siteId, countryName(site.country, language), site.gridZone),
                 }))}
                 value={siteId}
+                placeholder={isNew ? words.siteBelow : undefined}
                 onChange={onChoose}
                 allowDeselect={false}
                 maw={420}
               />
             )}
           </Answered>
-          {(isNew || sites.data?.length === 0) && (
+          {isNew && (
             <Opened takesFocus={isAsked}>
-              <NewSite {...placing} onRegistered={() => setNew(true)} />
+              <NewSite {...placing} hasButton={!isWithLot || sites.data?.length !== 0} />
             </Opened>
           )}
         </Stack>
@@ -90,19 +94,20 @@ export function SitePart({ account, sites, siteId, onChoose, ...placing }: SiteP
   );
 }
 
-function NewSite({ place, onPlace, isWithLot, onRegistered }: PlaceProps & { onRegistered: () => void }) {
+function NewSite({ place, onPlace, onChoose, hasButton }: PlaceProps & { hasButton: boolean }) {
   const words = useWords(registerWords);
   const { language } = useLanguage();
   const { country: code, gridZone: zone } = place;
   const isZone = isGridZone(zone);
-  const action = planned(words.registerSite, async (context) => {
-    const { registerSite } = await import("../../../../server/actions/operator/sites.ts");
-    return await registerSite.plan(context, { country: code, gridZone: zone.trim(), another: true });
-  });
-  const onDone = () => {
-    onPlace(NOWHERE);
-    onRegistered();
-  };
+  const action = planned(
+    words.registerSite,
+    async (context) => {
+      const { registerSite } = await import("../../../../server/actions/operator/sites.ts");
+      return await registerSite.plan(context, { country: code, gridZone: zone.trim(), another: true });
+    },
+    (outcome) => onChoose(String((outcome as { siteId: bigint }).siteId)),
+  );
+  const onDone = () => onPlace(NOWHERE);
   return (
     <Group align="flex-start" gap="sm">
       <Select
@@ -123,7 +128,7 @@ function NewSite({ place, onPlace, isWithLot, onRegistered }: PlaceProps & { onR
         error={zone !== "" && !isZone && words.badZone}
         w={380}
       />
-      {!isWithLot && (
+      {hasButton && (
         <ActionButton mt={{ base: 0, sm: 44 }} action={{ ...action, onDone }} disabled={code === "" || !isZone} />
       )}
     </Group>

@@ -1,13 +1,19 @@
-import { useEffect, useRef, useState } from "react";
+import { useEffect, useEffectEvent, useRef, useState } from "react";
 import type { ColumnChoice, TableHead } from "../../../../server/protocol/telemetry/deviceTable.ts";
 import { MAX_KEY_FILE_BYTES } from "../../../../server/protocol/telemetry/nodePoint.ts";
 import type { JoinedList } from "./joinLists.ts";
 import type { ListQuestion, ListReply } from "./listWorker.ts";
+import { useKept } from "../../../kept.ts";
 
 /** The columns of the dropped file, and the visitor's choice among them. */
 interface Mapping {
   readonly head: TableHead;
   readonly columns: ColumnChoice;
+}
+
+interface Dropped {
+  readonly files: readonly File[];
+  readonly mapping?: Mapping | undefined;
 }
 
 /** The state of reading the dropped files. */
@@ -44,16 +50,15 @@ export function lacksKeys(reading: Reading): boolean {
 export function useDeviceList() {
   const [reading, setReading] = useState<Reading>({ kind: "none" });
   const worker = useRef<Worker>(undefined);
-  const dropped = useRef<readonly File[]>([]);
+  const [dropped, setDropped] = useKept<Dropped>("lot/list", { files: [] }, { hasFiles: true });
   const stop = () => {
     worker.current?.terminate();
     worker.current = undefined;
   };
-  useEffect(() => stop, []);
 
   const take = async (files: readonly File[], mapping?: Mapping) => {
     stop();
-    dropped.current = files;
+    setDropped({ files, mapping });
     const columns = mapping?.columns ?? {};
     const keys = files.filter(isKeyFile);
     const lists = files.filter((one) => !isKeyFile(one));
@@ -86,25 +91,31 @@ export function useDeviceList() {
     fresh.postMessage({ lists, keyFiles: new Map(keyFiles), columns } satisfies ListQuestion);
   };
 
+  const resume = useEffectEvent(() => dropped.files.length > 0 && void take(dropped.files, dropped.mapping));
+  useEffect(() => {
+    resume();
+    return stop;
+  }, []);
+
   /** Adds files. One takes the place of an earlier file of its name, and a list that of a single list with faults. */
   const add = (files: readonly File[]) => {
     if (files.length === 0) return;
     const isWrong = reading.kind === "read" && reading.mapping !== undefined && reading.list.faultCount > 0;
     const isReplaced = isWrong && !lacksKeys(reading) && !files.every(isKeyFile);
     const names = new Set(files.map(({ name }) => name));
-    const kept = dropped.current.filter((one) => !names.has(one.name) && (isKeyFile(one) || !isReplaced));
+    const kept = dropped.files.filter((one) => !names.has(one.name) && (isKeyFile(one) || !isReplaced));
     void take([...kept, ...files]);
   };
 
   /** Reads the same files again, with other columns. */
   const chooseColumns = (columns: ColumnChoice) => {
     if ("mapping" in reading && reading.mapping !== undefined)
-      void take(dropped.current, { ...reading.mapping, columns });
+      void take(dropped.files, { ...reading.mapping, columns });
   };
 
   const clear = () => {
     stop();
-    dropped.current = [];
+    setDropped({ files: [] });
     setReading({ kind: "none" });
   };
   return { reading, add, chooseColumns, clear };
