@@ -72,7 +72,7 @@ describe("the preview of a repair", () => {
       .to.contain("out of its host first")
       .and.contain("stop 3 unchanged GPUs");
     const root = await readRoot();
-    expect(await replace(`--uuid ${makeUuid(8)}`), "run again").to.match(/GPU 7: .*7 .*8\n/);
+    expect(await replace(`--uuid ${makeUuid(8)}`), "run again").to.match(/GPU 7 +GPU-\S+7 +GPU-\S+8/);
     expect(await readRoot()).to.equal(root);
     expect(await s.passHour()).to.equal(4);
     s.servers[1]!.uuids[3] = makeUuid(8);
