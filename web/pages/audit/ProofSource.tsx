@@ -4,6 +4,7 @@ import { useEffect, useRef, useState, type DragEvent, type SyntheticEvent } from
 import { useSearchParams } from "wouter";
 import type { LotDetail } from "../../../server/schemas/api.ts";
 import type { DeviceProof } from "../../../server/protocol/telemetry/proof.ts";
+import { Refusal, demand } from "../../../server/protocol/refusal.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import { isSealed } from "../../../server/protocol/telemetry/reading.ts";
 import { proofFileText, type ProofOrigin } from "../../../server/audit/proofFile.ts";
@@ -192,6 +193,7 @@ function PickHour({ begin, onAwaited, origin }: PickHourProps) {
       request.take({ text, askedName });
       return undefined;
     } catch (error) {
+      if (error instanceof Refusal) return words.otherProof;
       if (!(error instanceof ApiProblem && error.status === 404)) return problemOf(error as Error);
       return (await isUnreported(epoch)) ? words.noReport : words.absent;
     }
@@ -301,8 +303,9 @@ async function proofOf(epoch: string, anchor: string, lotId: string | undefined)
   const under = async (deviceId: string) => {
     const proof = await fetchAnswer("/v1/epochs/:epoch/devices/:deviceId/proof", { params: { epoch, deviceId } });
     // A true proof of another GPU or hour would pass every step.
-    if (proof.leaf.device.deviceId === deviceId && proof.leaf.epoch === epoch) return proof;
-    throw new ApiProblem(502, "Proof_OtherDevice", "the server answered with the proof of another GPU or hour");
+    const isAsked = proof.leaf.device.deviceId === deviceId && proof.leaf.epoch === epoch;
+    demand(isAsked, "Proof_OtherDevice", { epoch, deviceId });
+    return proof;
   };
   try {
     return await under(anchor);

@@ -54,6 +54,7 @@ export const proofWords = withLabels({
     falseAbsence: "The proof does not show that this GPU is missing from the report. Do not rely on it.",
     noAbsence:
       "This server has no proof that the GPU is missing. The GPU has reported, or the server has no readings of this hour.",
+    otherProof: "The server did not give the proof of this GPU and hour. Ask another server.",
     noReport: "There is no report for this hour. Choose an hour that has been reported.",
     noLot: (lotId: string) => `There is no lot ${lotId}. Check the lot's number.`,
     noGpu: (lotId: string, index: string, last: string) =>
@@ -178,6 +179,7 @@ export const proofWords = withLabels({
     falseAbsence: "この証明では、このGPUが報告に含まれていないことを確認できません。根拠として使わないでください。",
     noAbsence:
       "このGPUが報告に含まれていないという証明は、このサーバーにありません。GPUが報告済みであるか、この時間の計測値がサーバーにありません。",
+    otherProof: "サーバーから、このGPUと時間の証明が返されませんでした。別のサーバーで確認してください。",
     noReport: "この時間の報告はありません。報告済みの時間を選んでください。",
     noLot: (lotId) => `ロット${lotId}は存在しません。ロット番号を確認してください。`,
     noGpu: (lotId, index, last) => `ロット${lotId}にGPU ${index}はありません。GPUの番号は0から${last}までです。`,
