@@ -140,6 +140,6 @@ export async function askAbout(
   if (now.nonce > then.nonce) sentences.unshift("The account has sent another transaction meanwhile.");
   if (sentences.length === 0) return true;
   throw new Refusal("Send_Changed", {
-    en: `This was not sent, because its preview has changed. ${sentences.join(" ")} Start again to see the new preview.`,
+    en: `This was not sent, because its preview has changed. Start again to see the new one. ${sentences.join(" ")}`,
   });
 }

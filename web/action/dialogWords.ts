@@ -104,7 +104,7 @@ export const dialogWords = inBoth({
       Transaction_Unseen:
         "It was sent, but your wallet's node does not answer. Look it up in the wallet's activity before you repeat it.",
       Request_Unanswered:
-        "The server did not answer, and may have taken the request. Checking again sends the same one, which counts only once.",
+        "The server did not answer, and may have taken the request. Check again: that sends the same one, which counts only once.",
       Server_Behind: "The server has not read your last transaction yet. Try again in a minute.",
       Wallet_Behind:
         "Your wallet's node does not have the block that this page shows. Wait a minute, or choose another node in the wallet's network settings.",
