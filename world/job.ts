@@ -333,8 +333,8 @@ async function afterReport(run: Run, firstEpoch: bigint, closed: ClosedEpoch, is
 /** The hosts that report in the hour that ends at a time. A new host of the demo gets its agent. */
 async function hostsUntil({ program, seed, fleet, demo }: Run, endAt: number): Promise<Exporter[]> {
   const hosts = fleet.flatMap((lot) => lot.hosts);
-  for (const { exporter, nodeId } of demo?.hostsUntil(endAt) ?? []) {
-    if (await program.addAgent(agentOf(seed, exporter, nodeId, "pod"))) hosts.push(exporter);
+  for (const { exporter, nodeId } of (await demo?.hostsUntil(endAt)) ?? []) {
+    if (await program.addAgent(agentOf(seed, exporter, nodeId, "pod"), BigInt(endAt))) hosts.push(exporter);
   }
   return hosts;
 }

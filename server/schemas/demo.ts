@@ -75,6 +75,11 @@ export type DemoRole = (typeof DEMO_ROLES)[number];
 export type DemoSkip = (typeof DEMO_SKIPS)[number];
 export type Relayed = Static<typeof RelayedSchema>;
 
+/** The faucet's answer if it has filled up the test money of an account that was in use. */
+export interface Refill {
+  readonly refilledAssets: string;
+}
+
 /** A node's answer to a call. */
 export interface RelayAnswer {
   readonly result?: unknown;
@@ -84,8 +89,8 @@ export interface RelayAnswer {
 /** What the main job does for the demo's routes. */
 export interface DemoContext {
   state(): Promise<Demo>;
-  /** Gives an account gas, test money and a credential, and what its role needs. */
-  admit(address: string, role: DemoRole): Promise<void>;
+  /** Gives an account gas, test money and a credential, and what its role needs. Returns the money of a refill. */
+  admit(address: string, role: DemoRole): Promise<bigint>;
   skip(until: DemoSkip): Promise<void>;
   /** Lets the simulated parties answer, skips the rest of the running hour, and waits until that hour is reported. */
   finishHour(): Promise<void>;

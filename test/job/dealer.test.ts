@@ -90,9 +90,12 @@ describe("trading in the demo", function () {
     await done(`${line} --accept-price`);
   });
 
-  it("fills a fair order, and leaves a mistaken one and a dear one", async () => {
+  it("fills a fair order once other visitors have had an hour for it, and leaves a mistaken one and a dear one", async () => {
     await done("order --side sell --shares 10 --price-per-share 1");
     await done("order --side sell --shares 20 --price-per-share 1.02");
+    await job.demo!.answer();
+    expect(await heldShares()).to.equal(100_000_000n);
+    for (let hour = 0; hour < 2; hour++) await job.passHour();
     await job.demo!.answer();
     expect(await heldShares()).to.equal(90_000_000n);
     expect(await ordersOf(visitor)).to.have.length(2);

@@ -9,9 +9,12 @@ import { unitOf } from "../../server/actions/stablecoin/wallet.ts";
 import { priceWad } from "../../server/model/book.ts";
 import type { SignedOffer } from "../../server/model/offers.ts";
 import { min } from "../../server/protocol/bigints.ts";
+import type { OrderRecord } from "../../server/schemas/exchange.ts";
 import type { FacilityValue } from "../../server/schemas/values.ts";
 import { answerOrRefusal, send } from "../../server/protocol/contracts.ts";
+import { HOUR_SEC } from "../../server/protocol/seconds.ts";
 import { BPS } from "../../server/protocol/units.ts";
+import { headAt } from "../blockTime.ts";
 import { equip } from "./faucet.ts";
 import { carryOut } from "./plans.ts";
 import type { Scene } from "./scene.ts";
@@ -33,7 +36,7 @@ interface Dealer extends ActionContext {
   readonly scene: Scene;
 }
 
-/** Fills the fair orders of visitors, and keeps a bid and an ask for each class that has a usable value. */
+/** Fills fair orders that other visitors left, and keeps a bid and an ask for each class that has a usable value. */
 export async function deal(scene: Scene): Promise<void> {
   const { cast, addresses, provider, deployment } = scene;
   const api = await scene.api.as(cast.dealer);
@@ -55,9 +58,11 @@ export async function deal(scene: Scene): Promise<void> {
     await enrolTrader(scene, cast.dealer, "Simulated Dealer", addresses.exchange);
     const shares = min(BigInt(totalShares) / QUOTE_PARTS, MAX_QUOTE_SHARES);
     await restock(dealer, token, classIndex === 0 ? cast.investors[1]! : cast.equity, shares);
+    const left = await listLeftOrders(dealer, token);
     // An order that is refused, perhaps because its maker has just cancelled it, does not hold up the others.
     for (const offer of [...asks, ...bids])
-      if (!own.includes(offer)) await answerOrRefusal(fillIfFair(dealer, offer, value));
+      if (!own.includes(offer) && left.includes(offer.orderHash))
+        await answerOrRefusal(fillIfFair(dealer, offer, value));
 
     const accruedWad = priceWad({ assets: BigInt(accruedAssets), shares: BigInt(totalShares) });
     const heldShares = await contracts.classToken(token).balanceOf(account);
@@ -66,6 +71,13 @@ export async function deal(scene: Scene): Promise<void> {
       await keepQuote(dealer, own, { token, isSell, cleanWad, shares: isSell ? min(shares, heldShares) : shares });
     }
   }
+}
+
+/** The hashes of the orders that are an hour old. Until then, another visitor can fill them. */
+async function listLeftOrders({ api, scene }: Dealer, shareToken: string): Promise<string[]> {
+  const untilAt = (await headAt(scene.provider)) - HOUR_SEC;
+  const orders = await api!.list<OrderRecord>("v1/orders", "before", { shareToken });
+  return orders.filter(({ receivedAt }) => Number(receivedAt) <= untilAt).map(({ orderHash }) => orderHash);
 }
 
 /** The dealer's ask or bid, with accrued interest. */

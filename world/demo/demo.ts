@@ -12,16 +12,17 @@ import type { Queue } from "../../server/base/queue.ts";
 import { headAt } from "../blockTime.ts";
 import type { GpuModel } from "../catalogue.ts";
 import type { WorldClock } from "../clock.ts";
-import type { Exporter } from "../exporter.ts";
 import { until as waitUntil } from "../until.ts";
 import type { World } from "../world.ts";
 import { openPartiesApi } from "./api.ts";
+import { watchAppraisals } from "./appraisals.ts";
 import { openBastion, type Bastion } from "./bastion.ts";
 import { borrowAndLend } from "./borrowers.ts";
 import { moveBastion, needsBastion, offerHours, watchBuyers } from "./compute.ts";
 import { agreeMaintenance, attest, draw, signDrafts, startFunding } from "./counterparts.ts";
 import { deal } from "./dealer.ts";
 import { equip } from "./faucet.ts";
+import { watchHosts, type ReportingHost } from "./hosts.ts";
 import { answerLessees, offerLease } from "./lessees.ts";
 import * as lots from "./lots.ts";
 import { publishProspectus, signCredentials } from "./papers.ts";
@@ -37,17 +38,10 @@ export interface RunningDemo extends DemoContext {
   answer(): Promise<void>;
   /** Whether a visitor has used GPU-hours or placed a standing order. Both need the keeper every hour. */
   hasBuyers(): Promise<boolean>;
-  /** The simulated hosts beyond the fleet whose readings count in the hour that ends at a time. */
-  hostsUntil(endAt: number): ReportingHost[];
+  /** The simulated hosts beyond the fleet that have boards in a lot at the end of an hour. */
+  hostsUntil(endAt: number): Promise<ReportingHost[]>;
   /** Ends the bastion, and the requests that wait for a report. */
   stop(): Promise<void>;
-}
-
-export interface ReportingHost {
-  readonly exporter: Exporter;
-  readonly nodeId: bigint;
-  /** When its lot was attested. */
-  readonly sinceAt: number;
 }
 
 export interface DemoOptions {
@@ -82,7 +76,6 @@ export function openDemo(options: DemoOptions): RunningDemo {
   let notes: DemoNote[] = [];
   let ownLotIds: bigint[] = [];
   let bastion: Bastion | undefined;
-  let reporting = new Map<string, ReportingHost>();
 
   const scene: Scene = {
     seed: options.seed,
@@ -138,39 +131,8 @@ export function openDemo(options: DemoOptions): RunningDemo {
     }
   };
 
-  /** The chain says this, so that a restarted run has the same hosts in an hour as the run before it. */
-  const attestedAt = async (lotId: bigint): Promise<number> => {
-    const { registry } = program().contracts;
-    const attestations = await registry.queryFilter(registry.filters.Attested(lotId));
-    return (await attestations.at(-1)!.getBlock()).timestamp;
-  };
-
-  /** The simulated hosts of a lot; none if it has other boards. */
-  const hostsOf = (lot: lots.SeenLot): lots.DemoHost[] => {
-    const place = ownLotIds.indexOf(lot.lotId);
-    const hosts =
-      lot.operator === cast.operator.address && lot.siteId !== lots.OWN_SITE_ID
-        ? lots.deliveredHosts(scene, lot)
-        : [place < 0 ? lots.visitorHost(scene, lot.operator, Number(lot.tdpW)) : lots.ownHost(scene, place)];
-    return lots.rootOf(hosts) === lot.identityRoot ? hosts : [];
-  };
-
-  const findReporting = async () => {
-    const { registry } = program().contracts;
-    const found = new Map<string, ReportingHost>();
-    for (const lot of await lots.liveLots(scene)) {
-      if (lot.evidenceClass === 0n) continue;
-      for (const { exporter, keyHash, identityRoot } of hostsOf(lot)) {
-        const { nodeId, revoked } = await registry.nodes(lot.operator, keyHash);
-        if (nodeId === 0n || revoked) continue;
-        found.set(
-          identityRoot,
-          reporting.get(identityRoot) ?? { exporter, nodeId, sinceAt: await attestedAt(lot.lotId) },
-        );
-      }
-    }
-    reporting = found;
-  };
+  const listHosts = watchHosts(scene, () => ownLotIds);
+  const appraiseIfVoid = watchAppraisals(scene);
 
   const complaints = new Set<string>();
   /** Visitors can bring about what stops a trader. That is said once, and does not keep the demo from starting. */
@@ -194,9 +156,12 @@ export function openDemo(options: DemoOptions): RunningDemo {
       await apart(answerLessees(scene, leftOut("a visitor's lease")));
     }
     await borrowAndLend(scene).catch(leftOut("a turn of the borrowers"));
-    // While days race by, a quote would end before anybody could take it.
-    if (clock?.isDue(openHourEndAt() + DAY_SEC) !== true) await deal(scene).catch(leftOut("a turn of the dealer"));
-    await findReporting();
+    // While days race by, the keeper's turns follow each other quickly, and a quote would end before anybody took it.
+    if (clock?.isDue(openHourEndAt() + DAY_SEC) !== true) {
+      for (const { address } of deployment.facilities) await appraiseIfVoid(address).catch(leftOut("an appraisal"));
+      await scene.follow();
+      await deal(scene).catch(leftOut("a turn of the dealer"));
+    }
     await scene.follow();
     if (errors.length > 0) throw errors[0];
   };
@@ -213,7 +178,10 @@ export function openDemo(options: DemoOptions): RunningDemo {
   return {
     answer: () => turns.run(answer),
     hasBuyers: watchBuyers(scene),
-    hostsUntil: (endAt) => [...reporting.values()].filter(({ sinceAt }) => sinceAt <= endAt),
+    async hostsUntil(endAt) {
+      await scene.follow();
+      return await listHosts(await program().directoryAt(BigInt(endAt)));
+    },
     async stop() {
       stopping.abort();
       await bastion?.stop();
@@ -235,7 +203,7 @@ export function openDemo(options: DemoOptions): RunningDemo {
     },
     admit: (address, role) =>
       turns.run(async () => {
-        await equip(scene, address, role);
+        const refilledAssets = await equip(scene, address, role);
         if (role === "operator" && takesNewBusiness) await startFunding(scene);
         if (role === "lessee" && takesNewBusiness) await offerLease(scene, address);
         if (role === "staff") await admitStaff(scene, address);
@@ -245,6 +213,7 @@ export function openDemo(options: DemoOptions): RunningDemo {
           if (isTaken) await keepOwnLots(ownLotIds.length + 1);
         }
         await scene.follow();
+        return refilledAssets;
       }),
     async skip(until) {
       const facilities = deployment.facilities.map(({ address }) => program().contracts.facility(address));

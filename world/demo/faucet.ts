@@ -11,8 +11,11 @@ import type { Scene } from "./scene.ts";
 const GAS_WEI = parseEther("100");
 const MONEY_ASSETS = 1_000_000_000_000n;
 
-/** Fills up an account's gas and test money, lets it hold shares, and gives it what its role needs. */
-export async function equip(scene: Scene, address: string, role: DemoRole): Promise<void> {
+/**
+ * Fills up an account's gas and test money, lets it hold shares, and gives it what its role needs. Returns the money
+ * that it has added to an account that was in use.
+ */
+export async function equip(scene: Scene, address: string, role: DemoRole): Promise<bigint> {
   const { cast, addresses, provider } = scene;
   const coin = TestStable__factory.connect(addresses.asset, cast.usher.connect(provider));
   const lackingAssets = MONEY_ASSETS - (await coin.balanceOf(address));
@@ -23,6 +26,7 @@ export async function equip(scene: Scene, address: string, role: DemoRole): Prom
     await presentCredential(scene, scene.as(cast.usher), address, await headAt(provider));
   if (role === "investor") await giveHolding(scene, address);
   if (role === "auditor") await appointAuditor(scene, address);
+  return lackingAssets > 0n && (await provider.getTransactionCount(address)) > 0 ? lackingAssets : 0n;
 }
 
 /**

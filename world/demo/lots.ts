@@ -11,8 +11,8 @@ import { generateHost, type Exporter } from "../exporter.ts";
 import { costOf, fund } from "../seed.ts";
 import type { Scene } from "./scene.ts";
 
-// The lots that the demo adds, of simulated hosts. A host follows from the seed and from whose it is, and its
-// lot is known by its identity root. So nothing has to be kept for the next start.
+// The lots that the demo adds, of simulated hosts. A host follows from the seed and from whose it is,
+// so nothing has to be kept for the next start.
 
 /** A lot as the registry has it now. */
 export interface SeenLot {

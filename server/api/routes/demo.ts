@@ -10,6 +10,7 @@ import {
   RelayedSchema,
   SkipSchema,
   type DemoContext,
+  type Refill,
 } from "../../schemas/demo.ts";
 import type { Api } from "../http.ts";
 import { HttpProblem, unknown } from "../problems.ts";
@@ -70,7 +71,9 @@ export function demoRoutes(app: Api, demo: DemoContext): void {
   app.post("/v1/demo/faucet", { ...own, schema: { ...hidden, body: FaucetSchema } }, async ({ body }, reply) => {
     // The staff's role takes dozens of transactions, which can outlast the time-out of an idle connection.
     if (reply.raw.socket instanceof Socket) reply.raw.socket.setTimeout(0);
-    await demo.admit(addressOf(body.address, "address"), body.role);
+    const assets = await demo.admit(addressOf(body.address, "address"), body.role);
+    if (assets > 0n && reply.request.headers.accept === "application/json")
+      return reply.send({ refilledAssets: String(assets) } satisfies Refill);
     return done(reply, `${body.address} has gas, test money and the permissions of the role "${body.role}".`);
   });
 

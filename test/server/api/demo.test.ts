@@ -41,7 +41,7 @@ describe("the demo's routes", () => {
         notes: [],
       }),
     ),
-    admit: counted(Promise.resolve()),
+    admit: counted(Promise.resolve(0n)),
     skip: counted(Promise.resolve()),
     finishHour: counted(Promise.resolve()),
     deviceList: counted("uuid\n"),
