@@ -414,6 +414,30 @@ describe("investor's story", function () {
     expect(await act("Cancel")).to.contain("You cancelled your order for 2.00 RB1A.");
   });
 
+  it("has an order behind the dealer's chosen and filled by another newcomer", async () => {
+    const before = await cash();
+    await page.goto(tradeHref(stage.performing, 0, { side: "sell", form: "order" }));
+    await field("Shares").fill("10");
+    await field("Price per share").fill("1.03");
+    await act("Place an order");
+    const second = await stage.tryAs("buyer");
+    try {
+      await second.page.goto(tradeHref(stage.performing, 0));
+      await second.page
+        .getByRole("row", { name: /^1\.0300/ })
+        .getByRole("link", { name: "Choose" })
+        .click();
+      await panel(second.page).getByText("You trade only with the order that you chose.").waitFor();
+      await panel(second.page)
+        .getByRole("button", { name: /use all/ })
+        .click();
+      await act("Review purchase", second.page);
+    } finally {
+      await second.context.close();
+    }
+    expect((await cash()) - before).to.be.within(10n * UNIT, 11n * UNIT);
+  });
+
   it("sends shares with the plain form that every action has", async () => {
     const receiver = stage.job.world.cast.investors[0]!.address;
     const before = await senior().balanceOf(receiver);

@@ -5,6 +5,7 @@ import type { Facility } from "../../../server/schemas/api.ts";
 import type { FacilityClass } from "../../../server/schemas/facilities.ts";
 import { centOf } from "../../../server/wording/shownAmounts.ts";
 import { useApiQuery, useWholeList } from "../../api/api.tsx";
+import { useChosenOrder } from "../../demo/chosenOrder.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
 import type { Facts } from "./explained.ts";
 import { headlinesOf } from "./trancheTexts.ts";
@@ -30,11 +31,22 @@ export function useTrancheAhead(facility: Facility, of: FacilityClass): void {
 /** One side of a tranche's orders. There are none until all pages are read, because the best can be on the last. */
 export function useOrders({ facility, value }: Facts, of: FacilityClass, side: "buy" | "sell") {
   const { account = "" } = useWallet();
+  const chosenHash = useChosenOrder();
   const { data, hasMore, problem, retry } = useOrderList(facility, of, side);
   const all = facility.state === "Raising" ? [] : hasMore ? undefined : data;
-  const orders = all?.filter(({ order }) => order.maker.toLowerCase() !== account.toLowerCase());
+  const others = all?.filter(({ order }) => order.maker.toLowerCase() !== account.toLowerCase());
+  const chosen = others?.find(({ orderHash }) => orderHash === chosenHash);
+  const orders = chosen === undefined ? others : [chosen];
   const book = bookFor(account, orders ?? [], facility.asset, value.classes[of.classIndex]!);
-  return { ...book, orders, account, problem, retry, isLoading: orders === undefined && problem === undefined };
+  return {
+    ...book,
+    orders,
+    isChosen: chosen !== undefined,
+    account,
+    problem,
+    retry,
+    isLoading: orders === undefined && problem === undefined,
+  };
 }
 
 /** A tranche's offer, yield and losses: at the best price, or at the average price that `assets` would pay. */

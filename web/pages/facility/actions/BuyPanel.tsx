@@ -1,5 +1,5 @@
 import { Stack } from "@mantine/core";
-import { useSearchParams } from "wouter";
+import { Link, useSearchParams } from "wouter";
 import { depthOf } from "../../../../server/model/spending.ts";
 import { TRADE_REFUSAL_WORDS, tradeRefusalOf } from "../../../../server/protocol/financing/offering.ts";
 import { useIsOlderSystem } from "../../../api/olderSystem.ts";
@@ -9,7 +9,8 @@ import { dealWords } from "../../../words/deal.ts";
 import { OrderForm } from "../trade/OrderForm.tsx";
 import { tradeWords } from "../../../parts/tranche/trade/tradeWords.ts";
 import { trancheName } from "../../../parts/tranche/trancheTexts.ts";
-import { useTranche, type TrancheProps } from "../../../parts/tranche/useTranche.ts";
+import { tradeHref } from "../../../parts/tranche/tradeHref.ts";
+import { useOrders, useTranche, type TrancheProps } from "../../../parts/tranche/useTranche.ts";
 import { BuyForm } from "./BuyForm.tsx";
 import { textsOf } from "./figureTexts.ts";
 import { SellForm } from "./SellForm.tsx";
@@ -52,6 +53,7 @@ export function BuyPanel({ facts, of, input }: TrancheProps & { input: AmountInp
         </div>
         {(isTraded || isOrdering) && control}
       </div>
+      {isTraded && !isOrdering && search.has("order") && <ChosenOrder {...{ facts, of, isBuying }} />}
       {isRefunding ? (
         <p>{words.refundLead}</p>
       ) : refusal !== undefined ? (
@@ -71,5 +73,16 @@ export function BuyPanel({ facts, of, input }: TrancheProps & { input: AmountInp
         </button>
       )}
     </Stack>
+  );
+}
+
+function ChosenOrder({ facts, of, isBuying }: TrancheProps & { isBuying: boolean }) {
+  const { chosen, unchoose } = tradeWords[facts.language];
+  if (!useOrders(facts, of, isBuying ? "sell" : "buy").isChosen) return null;
+  const side = isBuying ? "buy" : "sell";
+  return (
+    <small role="status">
+      {chosen} <Link href={tradeHref(facts.facility.address, of.classIndex, { side })}>{unchoose}</Link>
+    </small>
   );
 }

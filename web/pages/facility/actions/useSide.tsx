@@ -9,7 +9,7 @@ export function useSide() {
   const words = useWords(buyWords);
   const [search, setSearch] = useSearchParams();
   const [chosen, setChosen] = useState<string>();
-  const side = chosen ?? (search.get("side") === "sell" ? "sell" : "buy");
+  const side = (search.get("side") ?? chosen) === "sell" ? "sell" : "buy";
   const choose = (value: string) => {
     setChosen(value);
     setSearch({ ...Object.fromEntries(search), side: value }, { replace: true });

@@ -1,6 +1,7 @@
 import { Stack, Table, Text } from "@mantine/core";
 import { useEffect } from "react";
-import { bookOf, priceWad } from "../../../../server/model/book.ts";
+import { Link } from "wouter";
+import { bookOf, mayTake, priceWad } from "../../../../server/model/book.ts";
 import { maxAccruedWadOf, offerOf, type SignedOffer } from "../../../../server/model/offers.ts";
 import { classPlanOf, quoteOfClean } from "../../../../server/model/quote.ts";
 import { useList } from "../../../api/api.tsx";
@@ -12,6 +13,7 @@ import { percentText } from "../../../format.ts";
 import { useWords } from "../../../language.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { partsWords } from "../../../words/parts.ts";
+import { tradeHref } from "../../../parts/tranche/tradeHref.ts";
 import { useTranche, type TrancheProps } from "../../../parts/tranche/useTranche.ts";
 import { useTradeFormatter } from "../../../parts/tranche/trade/tradeFormatter.tsx";
 
@@ -88,6 +90,7 @@ function Side({ title, empty, offers, tone, facts, of }: SideProps) {
   // The equity has no schedule, and in enforcement the schedule no longer says what will be paid.
   const hasYield = facility.state !== "Enforcement" && of.kind === "Senior";
   const { account } = useWallet();
+  const isDemo = useDemo() !== undefined;
   const shown = offers.slice(0, DEPTH);
   const sums = shown.reduce<bigint[]>((all, { fillableShares }) => [...all, (all.at(-1) ?? 0n) + fillableShares], []);
   const deepest = sums.at(-1) ?? 1n;
@@ -139,6 +142,19 @@ function Side({ title, empty, offers, tone, facts, of }: SideProps) {
                         <Text span size="xs" c="dimmed" ms={6}>
                           {words.yours}
                         </Text>
+                      )}
+                      {isDemo && mayTake(order, account ?? "") && (
+                        <>
+                          {" "}
+                          <Link
+                            href={tradeHref(facility.address, of.classIndex, {
+                              side: order.isSell ? "buy" : "sell",
+                              order: orderHash,
+                            })}
+                          >
+                            {words.choose}
+                          </Link>
+                        </>
                       )}
                       <MakerName maker={order.maker} />
                     </Table.Td>
