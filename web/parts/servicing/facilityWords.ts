@@ -53,7 +53,7 @@ export const facilityWords = withLabels({
     escrow: "Money raised, not yet drawn",
     uncollected: "Paid by lessees, not yet collected",
     notAppraised:
-      "There is no valid appraisal, so there is no total. The table of lots shows what one would give each lot.",
+      "There is no valid appraisal, so there is no total. The next one normally comes within minutes. The table of lots shows what it would give each lot.",
     collections: "Money collected, not yet paid out",
     trappedPart: "Cash held back",
     receivables: "Unpaid invoices, reduced by age",
@@ -221,7 +221,7 @@ export const facilityWords = withLabels({
     escrow: "募集資金（未引き出し）",
     uncollected: "リース先が支払済みの資金（未回収）",
     notAppraised:
-      "有効な評価がないため、合計は表示できません。ロット一覧には、いま評価した場合の金額を表示しています。",
+      "有効な評価がないため、合計は表示できません。通常は数分以内に再評価されます。ロット一覧には、いま評価した場合の金額を表示しています。",
     collections: "回収済み資金（未分配）",
     trappedPart: "留保資金",
     receivables: "未収賃料（経過期間に応じて減額）",

@@ -18,7 +18,7 @@ export const minuteWords = withLabels({
     navRaising: (raised: string, target: string) =>
       `So far only the money subscribed: ${raised} of ${target}. Subscribers get it back if the raise fails.`,
     navWaiting: (paid: string) => `Lessees have also paid ${paid} that waits for a payment date.`,
-    navNone: "There is no valid appraisal. Anyone can start a new one.",
+    navNone: "There is no valid appraisal. The next one normally comes within minutes.",
     navStale: "This value is not usable now, so no loan or deposit is based on it.",
     reserveCovers: (target: string, count: number, monthly: string) =>
       `Cash that pays the senior tranche when rent is short. It covers ${counted(count, "month")} of interest and fixed fees, at ${monthly} a month; its target is ${target}.`,
@@ -77,7 +77,7 @@ export const minuteWords = withLabels({
     navRaising: (raised: string, target: string) =>
       `現在は申込金のみで、目標${target}のうち${raised}です。募集が不成立の場合は返金されます。`,
     navWaiting: (paid: string) => `このほか、リース先が支払済みの${paid}が分配日を待っています。`,
-    navNone: "有効な評価がありません。評価は誰でも開始できます。",
+    navNone: "有効な評価がありません。通常は数分以内に再評価されます。",
     navStale: "この評価額は現在利用できないため、借入や預入に使われません。",
     reserveCovers: (target: string, count: number, monthly: string) =>
       `賃料が不足したときにシニアトランシェへ支払う現金です。利息と固定手数料（月額${monthly}）の${count}か月分にあたり、目標額は${target}です。`,
