@@ -7,7 +7,7 @@ import {
   useComputedColorScheme,
   useMantineColorScheme,
 } from "@mantine/core";
-import { Suspense, useEffect, useMemo, useRef, useSyncExternalStore } from "react";
+import { lazy, Suspense, useEffect, useMemo, useRef, useSyncExternalStore } from "react";
 import { Link, Route, Switch, useLocation } from "wouter";
 import { DialogPlace } from "./components/DialogPlace.tsx";
 import { Glyph } from "./components/Glyph.tsx";
@@ -30,6 +30,8 @@ import { shellWords } from "./words/shell.ts";
 /** The server marks the page of `rackbond monitor`, which shows the fleet at every address and needs no wallet. */
 export const IS_MONITOR = document.documentElement.hasAttribute("data-monitor");
 const PAGES = IS_MONITOR ? MONITOR_ROUTES : ROUTES;
+const RefillNotice = lazy(async () => ({ default: (await import("./demo/RefillNotice.tsx")).RefillNotice }));
+const SignInDialog = lazy(async () => ({ default: (await import("./components/SignInDialog.tsx")).SignInDialog }));
 
 /**
  * The frame around every page: name, navigation by role, language, colours, wallet, and whether the figures are up to
@@ -38,7 +40,7 @@ const PAGES = IS_MONITOR ? MONITOR_ROUTES : ROUTES;
 export function Shell() {
   const words = useWords(shellWords);
   const [location] = useLocation();
-  const { account, isOnChain, isReconnecting } = useWallet();
+  const { account, isOnChain, isReconnecting, declineSignIn, refill } = useWallet();
   const content = useRef<HTMLElement>(null);
   const shownLocation = useRef(location);
   useEffect(() => {
@@ -74,6 +76,7 @@ export function Shell() {
           {!IS_MONITOR && <OlderSystemNotice />}
           <LostContact />
           {!IS_MONITOR && account !== undefined && isOnChain === false && <WrongChain />}
+          <Suspense>{refill && <RefillNotice {...refill} />}</Suspense>
         </div>
       </header>
       <main ref={content} className="takes-focus" id="content" tabIndex={-1}>
@@ -96,6 +99,13 @@ export function Shell() {
             </Suspense>
           </PageFence>
         </DialogPlace>
+        {declineSignIn && (
+          <PageFence>
+            <Suspense>
+              <SignInDialog onDecline={declineSignIn} />
+            </Suspense>
+          </PageFence>
+        )}
       </main>
       <Footer />
     </MantineThemeProvider>

@@ -185,6 +185,52 @@ describe("the way in", function () {
     expect((await stage.job.program.contracts.gate.holderOf(wallet.address)).country).to.equal("0x4a50");
   });
 
+  it("signs the demo wallet in again when its session has ended, and tells of a refill", async () => {
+    const { page, context } = kept(await stage.tryAs("investor"));
+    await context.clearCookies();
+    await page.goto("/portfolio");
+    await button(page, "Claim all").waitFor();
+
+    await page.goto(`/facilities/${stage.performing}`);
+    await page.getByRole("textbox", { name: "You invest" }).fill("100");
+    await context.clearCookies();
+    await button(page, "Review purchase").click();
+    await confirmAll(page);
+    await page.getByTestId("wallet").click();
+    await page.getByRole("menuitem", { name: "Sign out" }).waitFor();
+    await page.getByRole("menuitem", { name: "Disconnect" }).click();
+    await page.getByTestId("become-investor").last().click();
+    await page.getByText(/^The demo has added (99|100)\.\d\d\stUSD to your test money/).waitFor();
+  });
+
+  it("asks one's own wallet to sign in again, and then sends what was typed", async () => {
+    const visitor = kept(await stage.visit("/start", { wallet: new Wallet(id("a holder whose session ends")) }));
+    const { page, context } = visitor;
+    await connect(visitor);
+    await page.getByLabel("Your name, and how to reach you").fill("late@example.org");
+    await page.getByLabel("Country of residence").selectOption("Japan");
+    await context.clearCookies();
+    await button(page, "Ask for a credential").dispatchEvent("click");
+    await page.getByRole("dialog").getByRole("button", { name: "Sign in" }).click();
+    await page.getByText("has had your request since").waitFor();
+    expect(visitor.wallet!.requests).to.deep.equal(["personal_sign", "personal_sign"]);
+  });
+
+  it("lets a sponsor who is not signed in submit a deal, and says what is missing if it declines", async () => {
+    const wallet = new Wallet(id("a sponsor who signs out"));
+    await stage.job.demo!.admit(wallet.address, "sponsor");
+    const visitor = kept(await stage.visit("/sponsor", { wallet }));
+    const { page } = visitor;
+    await connect(visitor);
+    await page.getByTestId("wallet").click();
+    await page.getByRole("menuitem", { name: "Sign out" }).click();
+    await page.getByRole("button", { name: /^Submit/ }).click();
+    await confirm(page);
+    await page.getByRole("dialog", { name: "Sign in" }).getByRole("button", { name: "Not now" }).click();
+    await page.getByRole("dialog").getByText("You are not signed in.").waitFor();
+    expect(await page.getByRole("dialog").innerText()).not.to.contain("/v1/session");
+  });
+
   it("tells a visitor that a platform admits no retail investors", async () => {
     const visitor = kept(await stage.visit("/health", { wallet: new Wallet(id("a retail investor")) }));
     const { page } = visitor;

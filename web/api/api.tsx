@@ -56,6 +56,14 @@ export class ApiProblem extends Error {
   }
 }
 
+/** The wallet sets `renew`. It gets a request that lacks a session, and tells whether there is one again. */
+export const session = { renew: (_isForVisitor: boolean) => Promise.resolve(false) };
+const SESSION_PATH = "/v1/session";
+const SIGNED_OUT = {
+  en: "You are not signed in. Sign in from the wallet's menu at the top of the page, and try again.",
+  ja: "サインインしていません。ページ上部のウォレットのメニューからサインインして、もう一度お試しください。",
+};
+
 /** A route's answer and the state of its request. */
 export interface Answer<T> {
   data: T | undefined;
@@ -100,7 +108,7 @@ export async function fetchAnswer<P extends Path>(path: P, ...asked: AskedArgs<P
 
 /** Reads for a preview, which names the block at which it reads the chain. */
 export async function readAt(previewBlock: number, path: string): Promise<unknown> {
-  return (await receive(path, { previewBlock })).data;
+  return (await receive(path, { previewBlock, isForVisitor: true })).data;
 }
 
 /** Sends a request whose answer is not kept. Returns undefined if the answer is empty. */
@@ -111,7 +119,7 @@ export async function sendApiRequest(
 ): Promise<unknown> {
   const said =
     body === undefined ? {} : { body: JSON.stringify(body), headers: { "content-type": "application/json" } };
-  return (await receive(path, { method, ...said })).data;
+  return (await receive(path, { method, ...said, isForVisitor: method !== "GET" })).data;
 }
 
 type Asking = Omit<RequestInit, "headers"> & {
@@ -119,6 +127,8 @@ type Asking = Omit<RequestInit, "headers"> & {
   /** A page takes an answer that lacks the visitor's last transaction, because it says so and asks again. */
   isForPage?: boolean;
   previewBlock?: number;
+  /** The visitor has just asked for it, as for every change and preview. So it may ask them to sign in. */
+  isForVisitor?: boolean;
 };
 
 async function receive<T>(href: string, init: Asking = {}): Promise<Received<T>> {
@@ -130,6 +140,9 @@ async function receive<T>(href: string, init: Asking = {}): Promise<Received<T>>
     .json()
     .catch((error: unknown) => (error instanceof SyntaxError ? undefined : unreachable()));
   if (!response.ok || body === undefined) throw problemIn(response, body);
+  // Pages would drop their private forms as soon as they saw that the session has ended.
+  const isEnded = href === SESSION_PATH && init.isForPage === true && (body as Answers["/v1/session"]).viewer === null;
+  if (isEnded && (await session.renew(false))) return await receive(href);
   if (/^\/v1\/lease-drafts(\?|$)/.test(href)) await checkDrafts(body as Partial<Answers["/v1/lease-drafts"]>);
   return { data: body as T, blockNumber };
 }
@@ -142,10 +155,19 @@ async function checkDrafts({ items = [] }: Partial<Answers["/v1/lease-drafts"]>)
   if (!areWellFormed(drafts)) throw new ApiProblem(422, "Draft_Malformed", MALFORMED, MALFORMED);
 }
 
-/** Waits while the API lacks the visitor's last transaction, unless it has carried out a change all the same. */
+/**
+ * Waits while the API lacks the visitor's last transaction, unless it has carried out a change all the same. A request
+ * that lacks a session is sent again once there is one.
+ */
 async function responseOf(href: string, asking: Asking, limitMs?: number): Promise<Response> {
-  const { isForPage = false, previewBlock, ...init } = asking;
-  const send = (headers: object) => fetched(href, { ...init, headers: { ...init.headers, ...headers } }, limitMs);
+  const { isForPage = false, isForVisitor = false, previewBlock, ...init } = asking;
+  const send = async (headers: object) => {
+    const sendOnce = () => fetched(href, { ...init, headers: { ...init.headers, ...headers } }, limitMs);
+    const first = await sendOnce();
+    return first.status === 401 && href !== SESSION_PATH && (await session.renew(isForVisitor))
+      ? await sendOnce()
+      : first;
+  };
   const { response, isEarly } = await withOwnBlock(send, !isForPage && (init.method ?? "GET") === "GET", previewBlock);
   if (!isEarly) return response;
   throw new ApiProblem(
@@ -170,6 +192,7 @@ function unreachable(): never {
 
 function problemIn({ status, headers }: Response, body: unknown): ApiProblem {
   const said = (body ?? {}) as Partial<Problem>;
+  if (said.code === "Viewer_Unknown") return new ApiProblem(status, said.code, SIGNED_OUT, SIGNED_OUT);
   const problem = new ApiProblem(status, said.code ?? "Api_Failed", describeProblem(said), said.facts);
   problem.retrySec = Number(headers.get("retry-after")) || undefined;
   return problem;
@@ -177,7 +200,7 @@ function problemIn({ status, headers }: Response, body: unknown): ApiProblem {
 
 /** A file that a route sends, with the name that the server gives it. */
 export async function askFile(href: string): Promise<File> {
-  const response = await responseOf(href, {}, TRANSFER_MS);
+  const response = await responseOf(href, { isForVisitor: true }, TRANSFER_MS);
   if (!response.ok) throw problemIn(response, await response.json().catch(() => undefined));
   const disposition = response.headers.get("content-disposition") ?? "";
   const encoded = /filename\*=UTF-8''([^;]+)/.exec(disposition)?.[1];

@@ -1,14 +1,12 @@
 import { Button, Group, Skeleton, Stack, Text } from "@mantine/core";
-import { useState, type ReactNode } from "react";
+import type { ReactNode } from "react";
 import type { Answer, ApiProblem } from "../api/api.tsx";
 import { useWords } from "../language.tsx";
-import { useWallet } from "../wallet/wallet.tsx";
 import { partsWords } from "../words/parts.ts";
-import { shellWords } from "../words/shell.ts";
 import { Glyph } from "./Glyph.tsx";
 import { Hint } from "./Hint.tsx";
+import { SignInButton } from "./SignInButton.tsx";
 import { useErrorText } from "./useErrorText.ts";
-import { WalletFailure } from "./WalletFailure.tsx";
 
 /** Grey lines that are shown while content is loading. */
 export function Loading({ lineCount = 4 }: { lineCount?: number }) {
@@ -40,24 +38,12 @@ export function Empty({ title, children }: { title?: string; children?: ReactNod
 /** An error in the API's words, with what the visitor can do. */
 export function Problem({ problem, onRetry }: { problem: ApiProblem; onRetry?: () => void }) {
   const words = useWords(partsWords);
-  const shell = useWords(shellWords);
   const errorText = useErrorText();
-  const { account, signIn } = useWallet();
-  const [failure, setFailure] = useState<{ error: unknown }>();
-  const tryToSignIn = () => {
-    setFailure(undefined);
-    signIn().catch((error: unknown) => setFailure({ error }));
-  };
   if (problem.status === 401)
     return (
       <Empty title={words.needsSignIn}>
         {words.needsSignInHint}
-        {account !== undefined && (
-          <Button mt="sm" size="xs" variant="default" onClick={tryToSignIn}>
-            {shell.signIn}
-          </Button>
-        )}
-        {failure !== undefined && <WalletFailure error={failure.error} />}
+        <SignInButton />
       </Empty>
     );
   if (problem.status === 403) return <Empty title={words.notYours}>{words.notYoursHint}</Empty>;

@@ -2,14 +2,15 @@ import { useLocalStorage } from "@mantine/hooks";
 import { useQueryClient } from "@tanstack/react-query";
 import { createContext, use, useCallback, useEffect, useMemo, useState, type ReactNode } from "react";
 import { navigate } from "wouter/use-browser-location";
-import type { DemoRole } from "../../server/schemas/demo.ts";
+import type { DemoRole, Refill } from "../../server/schemas/demo.ts";
 import type { Session } from "../../server/schemas/session.ts";
 import { API_KEY, fetchAnswer, sendApiRequest, useApiQuery } from "../api/api.tsx";
 import { visit } from "../api/pace.ts";
 import { DEMO_WALLET, keptWallet, type DemoWallet } from "../demo/keptWallet.ts";
-import { askChallenge } from "./challenge.ts";
+import { openSession } from "./challenge.ts";
 import type { AnnouncedWallet, Eip1193Provider } from "./eip1193.ts";
 import { useIsReconnecting } from "./useIsReconnecting.ts";
+import { useRenewal } from "./useRenewal.ts";
 import { discoverWallets } from "./walletDiscovery.ts";
 import { walletFaultOf, WalletProblem } from "./walletFault.ts";
 
@@ -50,6 +51,10 @@ export interface Wallet {
   /** For a named account, saves the message and opens the page that takes its signature. */
   signIn: () => Promise<void>;
   signOut: () => Promise<void>;
+  /** Defined while requests wait for the visitor to sign in. It lets them fail instead. */
+  declineSignIn: (() => void) | undefined;
+  /** The test money that the faucet has just added to an account that was in use. */
+  refill: { assets: string; dismiss: () => void } | undefined;
 }
 
 const WalletContext = createContext<Wallet | undefined>(undefined);
@@ -84,19 +89,22 @@ export function WalletProvider({ children }: { children: ReactNode }) {
   const [ownChoice, setOwnChoice] = useLocalStorage<{ owner: string; role: DemoRole } | undefined>({
     key: "rackbond.role",
   });
+  const [refilled, setRefilled] = useState<Refill & { address: string }>();
+  const { isAsking, settle } = useRenewal({ wallet, account, signedInAs: viewer?.address });
 
   /** Ends the sign-in on the server, unless it is this account's. Returns whether that account is signed in. */
   const keepOnly = useCallback(
     async (kept: string | undefined) => {
       const signedIn = (await fetchAnswer("/v1/session")).viewer?.address.toLowerCase();
       if (signedIn === undefined || signedIn === kept?.toLowerCase()) return signedIn !== undefined;
+      settle(false);
       await sendApiRequest("DELETE", "/v1/session");
       // The session comes first, so that the page stops asking for what it may no longer see.
       await client.invalidateQueries({ queryKey: [API_KEY, "/v1/session"] });
       void client.invalidateQueries({ queryKey: [API_KEY] });
       return false;
     },
-    [client],
+    [client, settle],
   );
 
   const take = useCallback(async (found: AnnouncedWallet, method: "eth_accounts" | "eth_requestAccounts") => {
@@ -131,12 +139,27 @@ export function WalletProvider({ children }: { children: ReactNode }) {
     if (!hasDemo || deploymentId === undefined || deployedChainId === undefined) return;
     if (localStorage.getItem(KEPT) !== DEMO_WALLET) return;
     const role = keptWallet(deploymentId)?.role;
-    if (role === undefined) return; // the wallet was one of an earlier world
+    if (role === undefined) {
+      // The wallet was one of an earlier world.
+      setWallet(undefined);
+      setAccount(undefined);
+      return;
+    }
     const place = { id: deploymentId, chainId: deployedChainId };
     void import("../demo/demoWallet.ts")
-      .then(({ openDemoWallet }) => take(openDemoWallet(place, role), "eth_accounts"))
+      .then(async ({ openDemoWallet }) => {
+        const found = openDemoWallet(place, role);
+        // It signs in first, so that no page asks the visitor to.
+        try {
+          if (await keepOnly(found.address)) return;
+          await openSession(found.provider, found.address);
+          void client.invalidateQueries({ queryKey: [API_KEY] });
+        } finally {
+          await take(found, "eth_accounts");
+        }
+      })
       .catch(() => undefined);
-  }, [hasDemo, deploymentId, deployedChainId, take]);
+  }, [hasDemo, deploymentId, deployedChainId, take, keepOnly, client]);
 
   useEffect(() => {
     const provider = wallet?.provider;
@@ -171,7 +194,8 @@ export function WalletProvider({ children }: { children: ReactNode }) {
       await switchChain(provider).catch((error: unknown) => {
         if (walletFaultOf(error) === "Wallet_Declined") throw error;
       });
-      await signIn(provider, address);
+      await openSession(provider, address);
+      settle(true);
       await askAgain();
     };
     const connect = async (found: AnnouncedWallet) => {
@@ -185,7 +209,12 @@ export function WalletProvider({ children }: { children: ReactNode }) {
     const demoRole = wallet !== undefined && "role" in wallet ? wallet.role : undefined;
     const owner = `${deployment?.id} ${account?.toLowerCase()}`;
     const isNamed = wallet === undefined && account !== undefined;
+    const askFaucet = async (address: string, role: DemoRole) => {
+      const refill = (await sendApiRequest("POST", "/v1/demo/faucet", { address, role })) as Refill | undefined;
+      setRefilled(refill && { ...refill, address });
+    };
     const signOut = async () => {
+      settle(false);
       await sendApiRequest("DELETE", "/v1/session");
       await askAgain();
     };
@@ -209,13 +238,13 @@ export function WalletProvider({ children }: { children: ReactNode }) {
       demoRole,
       chosenRole: demoRole ?? (ownChoice?.owner === owner ? ownChoice.role : undefined),
       tryOwn: async (role) => {
-        await sendApiRequest("POST", "/v1/demo/faucet", { address: account, role });
+        await askFaucet(account!, role);
         setOwnChoice({ owner, role });
       },
       tryDemo: async (role) => {
         const { openDemoWallet } = await import("../demo/demoWallet.ts");
         const found = openDemoWallet(deployment ?? (await fetchAnswer("/v1/deployment")), role);
-        await sendApiRequest("POST", "/v1/demo/faucet", { address: found.address, role });
+        await askFaucet(found.address, role);
         await connect(found);
       },
       disconnect: async () => {
@@ -238,6 +267,11 @@ export function WalletProvider({ children }: { children: ReactNode }) {
         await signInWith(wallet.provider, account);
       },
       signOut,
+      declineSignIn: isAsking ? () => settle(false) : undefined,
+      refill:
+        refilled !== undefined && refilled.address === account
+          ? { assets: refilled.refilledAssets, dismiss: () => setRefilled(undefined) }
+          : undefined,
     };
   }, [
     wallets,
@@ -252,17 +286,12 @@ export function WalletProvider({ children }: { children: ReactNode }) {
     keepOnly,
     ownChoice,
     setOwnChoice,
+    isAsking,
+    settle,
+    refilled,
   ]);
 
   return <WalletContext value={value}>{children}</WalletContext>;
-}
-
-async function signIn(provider: Eip1193Provider, account: string): Promise<void> {
-  const { message, secret } = await askChallenge(account);
-  const bytes = new TextEncoder().encode(message);
-  const hex = `0x${[...bytes].map((byte) => byte.toString(16).padStart(2, "0")).join("")}`;
-  const signature = await provider.request({ method: "personal_sign", params: [hex, account] });
-  await sendApiRequest("POST", "/v1/session", { message, signature, secret });
 }
 
 /** The visitor's wallet. */

@@ -8,6 +8,7 @@ import { Deadlines } from "../../components/Deadlines.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { Opened } from "../../components/Opened.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
+import { SignInButton } from "../../components/SignInButton.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
 import { useOwnViewer } from "../../wallet/ownViewer.ts";
@@ -77,8 +78,9 @@ function Own({ account, money, onChoose }: Choosing & { account: string; money: 
       {viewer ? (
         <Offers account={viewer.address} />
       ) : (
-        <Text size="sm" mb="lg">
+        <Text size="sm" mb="lg" component="div">
           {words.signIn}
+          <SignInButton />
         </Text>
       )}
       <Answered of={leases}>

@@ -29,7 +29,7 @@ import { sponsorWords } from "./sponsorWords.ts";
 export function SubmitPart({ text, deal, isRefused }: { text: string; deal: Deal | undefined; isRefused: boolean }) {
   const words = useWords(sponsorWords);
   const { language } = useLanguage();
-  const { account, viewer } = useWallet();
+  const { account } = useWallet();
   const demo = useDemo();
   const [, navigate] = useLocation();
   const [typed, setTyped] = useKept<Record<string, string>>("deal/parties", {});
@@ -99,9 +99,9 @@ export function SubmitPart({ text, deal, isRefused }: { text: string; deal: Deal
       <Group mt="sm" gap="sm">
         <ActionButton
           action={action}
-          disabled={deal === undefined || isRefused || !viewer || !parties.every(({ address }) => isAddress(address))}
+          disabled={deal === undefined || isRefused || !parties.every(({ address }) => isAddress(address))}
         />
-        {!viewer && <Hint>{words.signInFirst}</Hint>}
+        {account === undefined && <Hint>{words.signInFirst}</Hint>}
       </Group>
     </Section>
   );

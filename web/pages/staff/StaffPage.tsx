@@ -18,6 +18,7 @@ import { READS_CHAIN, pacedInterval } from "../../api/pace.ts";
 import { Fold } from "../../components/Fold.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
+import { SignInButton } from "../../components/SignInButton.tsx";
 import { Empty, Loading } from "../../components/States.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
 import { bracketed } from "../../format.ts";
@@ -97,6 +98,7 @@ function Queue() {
       {viewer === undefined && (
         <Alert color="yellow" mb="md">
           {words.signIn}
+          <SignInButton />
         </Alert>
       )}
       {(["own", "others", "later"] as const).map((place) => {

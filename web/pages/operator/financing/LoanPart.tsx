@@ -27,6 +27,7 @@ import { DataTable } from "../../../components/DataTable.tsx";
 import { Fold } from "../../../components/Fold.tsx";
 import { InEnglish } from "../../../components/InEnglish.tsx";
 import { Section } from "../../../components/Section.tsx";
+import { SignInButton } from "../../../components/SignInButton.tsx";
 import { Empty, Loading } from "../../../components/States.tsx";
 import { WalletFailure } from "../../../components/WalletFailure.tsx";
 import { amountText } from "../../../format.ts";
@@ -50,11 +51,14 @@ const AGAIN_MS = 15_000;
 /** An operator's loan on a lot, from the offer to the end of its draw. */
 export function LoanPart({ lot }: { lot: LotDetail }) {
   const words = useWords(financingWords);
-  const isOperator = useWallet().viewer?.address === lot.operator;
+  const { viewer } = useWallet();
+  const isOperator = viewer?.address === lot.operator;
   return (
     <div data-testid="loan">
       <Section title={words.loanTitle} lead={words.loanLead}>
-        <Stack gap="lg">{isOperator ? <Standing lot={lot} /> : <Empty title={words.loanSignIn} />}</Stack>
+        <Stack gap="lg">
+          {isOperator ? <Standing lot={lot} /> : <Empty title={words.loanSignIn}>{!viewer && <SignInButton />}</Empty>}
+        </Stack>
       </Section>
     </div>
   );
