@@ -428,9 +428,7 @@ describe("investor's story", function () {
         .getByRole("link", { name: "Choose" })
         .click();
       await panel(second.page).getByText("You trade only with the order that you chose.").waitFor();
-      await panel(second.page)
-        .getByRole("button", { name: /use all/ })
-        .click();
+      await panel(second.page).getByRole("button", { name: "You invest: Max" }).click();
       await act("Review purchase", second.page);
     } finally {
       await second.context.close();
