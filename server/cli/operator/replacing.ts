@@ -1,4 +1,4 @@
-import type { LateStep } from "../../actions/action.ts";
+import type { LateStep, Plan } from "../../actions/action.ts";
 import { givesRoot } from "../../actions/duplicates/verified.ts";
 import { openHostKeys } from "../../actions/operator/hostKeys.ts";
 import { PUBLISH } from "../../actions/operator/lots.ts";
@@ -27,19 +27,22 @@ export async function replace(context: VerbContext, options: Replacing, handing:
   const { lot: lotId, old, uuid = "", serial = "", publish: folder } = options;
   requireReachable(handing.oracles, handing.isPrivateAllowed);
   const hostKeys = openHostKeys(context);
-  const { plan, boards, board, identityRoot } = await planReplacement(context, {
-    lotId,
-    row: { old, uuid, serial },
-    // If no source has the right list, the plan says what is wrong with the one in the folder.
-    readBoards: async (root) =>
-      (await context.boardsOf?.(root, (found) => givesRoot(found, root, hostKeys))) ?? (await keptBoards(folder, root)),
-    readKeyHashes: (before) => hostKeys.hashesOf(before),
-    describeMissing: (root) =>
-      new Failure(
-        "Operator_NoIdentities",
-        `the lot's identities (${root}) are not below ${folder}; name their folder with --publish, or an oracle that has them with --oracles`,
-      ),
-  });
+  const makeReplacement = () =>
+    planReplacement(context, {
+      lotId,
+      row: { old, uuid, serial },
+      // If no source has the right list, the plan says what is wrong with the one in the folder.
+      readBoards: async (root) =>
+        (await context.boardsOf?.(root, (found) => givesRoot(found, root, hostKeys))) ??
+        (await keptBoards(folder, root)),
+      readKeyHashes: (before) => hostKeys.hashesOf(before),
+      describeMissing: (root) =>
+        new Failure(
+          "Operator_NoIdentities",
+          `the lot's identities (${root}) are not below ${folder}; name their folder with --publish, or an oracle that has them with --oracles`,
+        ),
+    });
+  const { plan, boards, board, identityRoot } = await makeReplacement();
   // The identities are on the disk before the chain has their root.
   const keep: LateStep = {
     label: { en: `Write the new identities to ${folder}`, ja: `新しい識別子を${folder}に保存` },
@@ -60,11 +63,12 @@ export async function replace(context: VerbContext, options: Replacing, handing:
       return undefined;
     },
   };
-  const result = await context.carryOut(() => ({
-    ...plan,
-    steps: [keep, ...plan.steps, ...(oracles.length > 0 || context.saveBatch !== undefined ? [publish] : [])],
+  const complete = (swap: Plan): Plan => ({
+    ...swap,
+    steps: [keep, ...swap.steps, ...(oracles.length > 0 || context.saveBatch !== undefined ? [publish] : [])],
     outcome: () => ({ identityRoot, nodeId: board.nodeId, handedTo }),
-  }));
+  });
+  const result = await context.carryOut(async () => complete((await makeReplacement()).plan), complete(plan));
   if (oracles.length === 0 && !context.isDryRun)
     process.stderr.write(`no oracle has the new identities, and without them the lot reports nothing: ${command}\n`);
   return result;
