@@ -124,7 +124,7 @@ export function Dialog({ action, opener }: DialogProps) {
         {isRefused && (
           <Failure
             failure={stage.failure}
-            title={stage.changed?.isBegun || PARTLY_DONE.includes(stage.failure.code) ? words.newRefusal : undefined}
+            title={stage.changed || PARTLY_DONE.includes(stage.failure.code) ? words.newRefusal : undefined}
           />
         )}
         {searchNote}
