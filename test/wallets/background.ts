@@ -14,6 +14,8 @@ export interface Setting {
   readonly privateKey: string;
   /** The contract to which the account is upgraded. Without it the wallet offers no batches. */
   readonly delegate: string | undefined;
+  /** Its node passes each transaction on, and then fails to answer. */
+  readonly dropsAnswers: boolean;
 }
 
 interface Asked {
@@ -22,8 +24,8 @@ interface Asked {
   readonly params?: readonly Record<string, string>[];
 }
 
-/** What the thread tells the test: a message for the page, or a question to the person. */
-export type Told = { readonly toPage: object } | { readonly prompt: string };
+/** What the thread tells the test: a message for the page, a question to the person, or that an answer was dropped. */
+export type Told = { readonly toPage: object } | { readonly prompt: string } | { readonly isDropped: true };
 
 type Any = (...given: never[]) => unknown;
 type Calls<Names extends string, Result = Promise<unknown>> = Record<Names, (...given: unknown[]) => Result>;
@@ -37,15 +39,18 @@ const NETWORK = "test";
 /** MetaMask's own node takes 10,000 blocks, which is more than a test's chain has. */
 const SEARCH_COUNT = 500;
 
-const { rpcUrl, origin, privateKey, delegate } = workerData as Setting;
+const { rpcUrl, origin, privateKey, delegate, dropsAnswers } = workerData as Setting;
 const tell = (told: Told) => parentPort!.postMessage(told);
 
 const anywhere = fetch;
-globalThis.fetch = (url, init) => {
+globalThis.fetch = async (url, init) => {
   const href = url instanceof Request ? url.url : url.toString();
-  if (new URL(href).origin === new URL(rpcUrl).origin) return anywhere(url, init);
   // The controllers ask MetaMask's services, for fees among other things, and do without them.
-  return Promise.reject(new Error(`${href} is not the test's chain`));
+  if (new URL(href).origin !== new URL(rpcUrl).origin) throw new Error(`${href} is not the test's chain`);
+  const response = await anywhere(url, init);
+  if (!dropsAnswers || typeof init?.body !== "string" || !init.body.includes("eth_sendRawTransaction")) return response;
+  tell({ isDropped: true });
+  throw new TypeError("Failed to fetch");
 };
 
 const { Messenger, MOCK_ANY_NAMESPACE } = load<{

@@ -6,6 +6,7 @@ import { scaledMs } from "../../server/base/timeLimit.ts";
 import type { DemoRole } from "../../server/schemas/demo.ts";
 import { until } from "../../world/until.ts";
 import { borrow, leaseNewLot, press } from "../e2e/borrowing.ts";
+import { confirmOnce } from "../e2e/money/watching.ts";
 import { theStage, type Stage, type Visitor } from "../e2e/stage.ts";
 import { confirm, connect } from "../e2e/visiting.ts";
 import { needs } from "../needs.ts";
@@ -38,7 +39,7 @@ describe("the portal with others' wallets and browsers", function () {
     });
 
     /** Connects a new account. It gets its money and its role only then, in blocks that the wallet has not seen. */
-    const arrive = async (role: DemoRole, hasBatches: boolean) => {
+    const arrive = async (role: DemoRole, hasBatches: boolean, dropsAnswers = false) => {
       const key = new Wallet(id(`account ${++accountCount} with MetaMask`), stage.job.provider);
       const { address, privateKey } = key;
       await stage.job.provider.send("hardhat_setBalance", [address, "0xde0b6b3a7640000"]);
@@ -47,7 +48,7 @@ describe("the portal with others' wallets and browsers", function () {
       ({ page } = visitor);
       page.setDefaultTimeout(SHOWN_MS);
       const setting = { rpcUrl: stage.job.chainUrl, origin: stage.url, privateKey };
-      wallet = await injectMetaMask(page, { ...setting, delegate });
+      wallet = await injectMetaMask(page, { ...setting, delegate, dropsAnswers });
       await page.goto("/deadlines");
       await connect(visitor);
       expect(wallet.prompts.splice(0)).to.deep.equal(["addChain", "personal_sign"]);
@@ -60,16 +61,34 @@ describe("the portal with others' wallets and browsers", function () {
     for (const [hasBatches, prompts] of [
       [false, ["transaction", "transaction"]],
       [true, ["transaction"]],
-    ] as const)
-      it(`buys shares ${hasBatches ? "in one batch" : "step by step"}`, async () => {
-        await arrive("investor", hasBatches);
+    ] as const) {
+      const way = hasBatches ? "in one batch" : "step by step";
+      const reviewPurchase = async () => {
         await page.goto(`/facilities/${stage.performing}`);
         await page.getByRole("textbox", { name: "You invest" }).fill("100");
         await press(page, "Review purchase");
+      };
+
+      it(`buys shares ${way}`, async () => {
+        await arrive("investor", hasBatches);
+        await reviewPurchase();
         await confirm(page);
         expect(await ending()).to.match(/^You invested (99|100)\.\d\d/);
         expect(wallet.prompts).to.deep.equal(prompts);
       });
+
+      it(`buys shares once and ${way}, although its node fails after each broadcast`, async () => {
+        const account = await arrive("investor", hasBatches, true);
+        const cash = stage.job.program.contracts.classToken(stage.job.world.deployment.addresses.asset);
+        const hadAssets = await cash.balanceOf(account);
+        await reviewPurchase();
+        await confirmOnce(page);
+        expect(await ending()).to.match(/^You invested (99|100)\.\d\d/);
+        expect(hadAssets - (await cash.balanceOf(account))).to.be.within(99_000_000n, 101_000_000n);
+        expect(wallet.droppedCount).to.be.at.least(prompts.length);
+        expect(wallet.prompts).to.deep.equal(prompts);
+      });
+    }
 
     it("borrows against shares in one batch", async () => {
       await arrive("investor", true);

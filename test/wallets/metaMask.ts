@@ -28,6 +28,8 @@ export interface MetaMask {
   readonly prompts: string[];
   /** The errors that ended its thread. */
   readonly faults: string[];
+  /** How many answers of its node were lost. */
+  droppedCount: number;
 }
 
 async function inpageScript(): Promise<string> {
@@ -47,12 +49,13 @@ async function inpageScript(): Promise<string> {
 
 /** Gives a page the wallet, from its next address on. The wallet begins on Ethereum, and does not know the test's chain. */
 export async function injectMetaMask(page: Page, setting: Setting): Promise<MetaMask> {
-  const wallet: MetaMask = { prompts: [], faults: [] };
+  const wallet: MetaMask = { prompts: [], faults: [], droppedCount: 0 };
   const worker = new Worker(join(import.meta.dirname, "background.ts"), { workerData: setting, execArgv: [] });
   page.context().once("close", () => void worker.terminate());
   worker.on("error", (error) => wallet.faults.push(String(error)));
   worker.on("message", (told: Told) => {
     if ("prompt" in told) wallet.prompts.push(told.prompt);
+    else if ("isDropped" in told) wallet.droppedCount++;
     // A page that was left takes no answer.
     else page.evaluate(`fromWallet(${JSON.stringify(told.toPage)})`).catch(() => undefined);
   });

@@ -26,6 +26,8 @@ export interface Habits extends NodeHabits {
   readonly otherChainId?: number | undefined;
   /** It offers atomic batches (EIP-5792). With `declined`, its owner then refuses the upgrade of the account. */
   readonly batches?: "offered" | "declined";
+  /** Each transaction reaches the chain, but the answer of its node is lost. */
+  readonly dropsAnswers?: boolean;
 }
 
 export interface TestWallet extends Eip1193Provider {
@@ -78,6 +80,11 @@ export function openTestWallet(
     requests.push(isOnChain ? method : `${method} on another chain`);
   };
 
+  /** Nodes and wallets quote the transaction in such an error. */
+  const dropAnswer = (data: string | null) => {
+    if (habits.dropsAnswers === true) throw new RpcError(-32_603, `The connection was reset while sending ${data}`);
+  };
+
   const sendCalls = async ({ from, calls }: { from: string; calls: Call[] }) => {
     if (habits.batches === "declined") throw new RpcError(5750, "The user rejected the upgrade.");
     await prompt("wallet_sendCalls", from);
@@ -97,6 +104,7 @@ export function openTestWallet(
     await provider.broadcastTransaction(signed).catch((error: unknown) => {
       if (!/revert/i.test(String(error))) throw error;
     });
+    dropAnswer(signed);
     // MetaMask takes no id from the page.
     const batchId = id(signed).slice(0, 34);
     batchHashes.set(batchId, keccak256(signed));
@@ -150,7 +158,9 @@ export function openTestWallet(
         const { from, to, data = null, value = null, gas: gasLimit = null } = given as Partial<Record<string, string>>;
         const asked = signer;
         await prompt(method, from);
-        return (await asked.sendTransaction({ to: to!, data, value, gasLimit })).hash;
+        const { hash } = await asked.sendTransaction({ to: to!, data, value, gasLimit });
+        dropAnswer(data);
+        return hash;
       }
     }
     if (habits.batches !== undefined && method === "wallet_getCapabilities")
