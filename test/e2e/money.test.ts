@@ -58,7 +58,6 @@ describe("money that is confirmed twice, over a network that loses answers", fun
     const path = `/actions?${new URLSearchParams({ action: key }).toString()}`;
     if (tab.url() === "about:blank") await tab.goto(path);
     else await tab.evaluate(`history.pushState(null, "", "${path}")`);
-    await tab.getByRole("dialog").waitFor({ state: "detached" });
     await tab.getByTestId("wallet").getByText(by.address.slice(-4)).waitFor();
     for (const [name, text] of Object.entries(texts)) {
       const { label, choices, choiceLabels } = findAction(key).fields[name]!;
@@ -79,6 +78,7 @@ describe("money that is confirmed twice, over a network that loses answers", fun
     await visitor.wallet!.select(by);
     const tabs = await previewTwice(visitor, (tab) => previewForm(tab, key, occasion));
     await expectMovedOnce(tabs, by.address, { change, read, isBatch });
+    for (const tab of tabs) await tab.getByRole("dialog").getByRole("button", { name: "Close" }).first().click();
   }
 
   async function arrive(wallet: Occasion["by"], habits: Habits): Promise<Visitor> {
@@ -160,7 +160,7 @@ describe("money that is confirmed twice, over a network that loses answers", fun
     before(async () => (visitor = await arrive(await parties.admit(), PROMPT_WALLET)));
     afterEach(async function () {
       if (!this.currentTest!.isFailed()) return;
-      // A dialog that has begun its steps stays open, and would fail the next case too.
+      // An open dialog would fail the next case too.
       for (const tab of visitor.context.pages()) {
         process.stderr.write(`${(await tab.getByRole("dialog").allInnerTexts()).join()}\n`);
         await tab.reload();
