@@ -47,8 +47,8 @@ describe("money that is confirmed twice, over a network that loses answers", fun
     await confirmOnce(first, meanwhile);
     await confirmStale(second);
     expect(change).not.to.equal(0n);
-    // Prices and interest move a little with each block.
-    expect((await read()) - had).to.be.closeTo(change, (change < 0n ? -change : change) / 100n);
+    // Prices and interest move a little between a case's figure and its block.
+    expect((await read()) - had).to.be.closeTo(change, (change < 0n ? -change : change) / 50n);
     // An account's first batch upgrades it, which takes a nonce of its own.
     expect((await countSent(account)) - hadSentCount).to.equal(isBatch ? 2 : stepCount);
   }

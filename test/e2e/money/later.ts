@@ -100,7 +100,9 @@ export const LATER = {
     await give(by, priceAssets);
     return { by, texts: { lot: "2" }, change: -priceAssets };
   },
-  async "workout pay-off"({ as, give, contracts, cast, place, stage }) {
+  async "workout pay-off"(parties) {
+    const { as, give, contracts, cast, place, stage } = parties;
+    await passPaymentDate(parties);
     // A sponsor that has all of the equity needs no appraisal, which would need a recent report.
     await stage.job.demo!.admit(cast.sponsor.address, "buyer");
     await send(as(cast.usher).classToken(place.classTokens[1]!).recover(cast.operator, cast.sponsor));

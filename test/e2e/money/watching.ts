@@ -11,7 +11,7 @@ export const UNKNOWN = "The outcome is not known yet";
 const DENIAL = /did not happen|Nothing has left your wallet|\bFailed\b/;
 /** It is longer than an address or a hash. */
 const RAW_DATA = /[0-9a-f]{65}/i;
-const REPEATING = /^(Preview again|Continue with|Confirm|Start with)/;
+const REPEATING = /^(Preview again|Continue with|Confirm|Start with|Send step)/;
 
 interface Sight {
   readonly text: string;
@@ -56,6 +56,7 @@ export async function confirmOnce(page: Page, meanwhile?: () => Promise<void>): 
   const dialog = page.getByRole("dialog");
   const wrong = dialog.getByText(DENIAL).or(dialog.getByTestId("changed"));
   await dialog.getByTestId("done").or(wrong).first().waitFor();
+  expect(await dialog.getByTestId("done").count(), await dialog.innerText()).to.equal(1);
   for (const { text, buttons } of await readSights(page)) {
     expect(text).not.to.match(DENIAL).and.not.match(RAW_DATA);
     expect(
