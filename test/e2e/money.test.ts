@@ -105,13 +105,13 @@ describe("money that is confirmed twice, over a network that loses answers", fun
       });
       let [broadcastCount, isDown] = [0, false];
       await visitor.page.route("**/v1/**", async (route) => {
-        if (isDown) return await route.abort();
-        // The first broadcast is the permission.
         const isBroadcast = route.request().postData()?.includes("eth_sendRawTransaction") === true;
-        if (!isBroadcast || ++broadcastCount !== 2) return await route.continue();
-        await route.fetch();
-        isDown = true;
-        return await route.abort();
+        // The first broadcast is the permission.
+        if (!isDown && isBroadcast && ++broadcastCount === 2) {
+          await route.fetch();
+          isDown = true;
+        }
+        await (isDown ? route.abort() : route.continue());
       });
       const read = () => parties.readCash({ address: newcomer.account });
       const had = await read();
