@@ -57,11 +57,11 @@ export function describeEffect({ label, before, after }: Effect): Text {
 export type Shown = Text & { readonly heldUnits?: bigint };
 
 /** What a person agrees to. Approvals move nothing, and may have been sent since. */
-export function listShown({ heading, effects, warnings = [], steps }: Plan): Shown[] {
+export function listShown({ heading, effects, warnings = [], steps, isWayOut }: Plan): Shown[] {
   const describe = ({ moved, ...effect }: Effect): Shown[] => {
     const { label, before = null } = effect;
     if (moved === undefined || before === null || typeof before === "string" || !("units" in before))
-      return [describeEffect(effect)];
+      return isWayOut === true ? [] : [describeEffect(effect)];
     return [describeEffect(moved), { ...describeEffect({ label, after: before }), heldUnits: before.units }];
   };
   return [
@@ -76,8 +76,13 @@ export function listShown({ heading, effects, warnings = [], steps }: Plan): Sho
  * The lines that differ by more than the passing of this much time explains. Without a time, only their words count. A
  * balance counts only if it fell, or a stranger could stop any action by sending a cent.
  */
-export function findChanges(was: readonly Shown[], is: readonly Shown[], passedSec: bigint | undefined): Change[] {
-  const driftSec = Math.min(Math.max(Number(passedSec), 0), DRIFT_SEC);
+export function findChanges(
+  was: readonly Shown[],
+  is: readonly Shown[],
+  passedSec: bigint | undefined,
+  mostSec = DRIFT_SEC,
+): Change[] {
+  const driftSec = Math.min(Math.max(Number(passedSec), 0), mostSec);
   const [earlier, left] = [was.map(readLine), is.map(readLine)];
   const largest = new Map<string, number>();
   for (const { unit, value } of earlier.flatMap(({ figures, text }) => (text.heldUnits === undefined ? figures : [])))

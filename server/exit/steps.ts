@@ -188,7 +188,8 @@ export async function attemptPlan(
   for (const call of calls) {
     const allowed = () => exit.amount(BigInt(`0x${call.data.slice(-64)}`), call.to, "up");
     const shown = call === mains[0] ? [...effects, ...(plan.warnings ?? []).map(({ en }) => en)] : [];
-    const asked = call === mains[0] ? { plan: keepOwn(plan), planAgain: () => makePlan().then(keepOwn) } : undefined;
+    const asked =
+      call === mains[0] ? { plan: markWayOut(plan), planAgain: () => makePlan().then(markWayOut) } : undefined;
     const isSent = isApproval(call)
       ? await attempt(exit, `let ${calls.at(-1)!.to} take ${allowed()}, in order to ${text}`, call)
       : await attempt(exit, mains.length === 1 ? text : `${text} (${call.label.en})`, call, shown, asked);
@@ -197,10 +198,7 @@ export async function attemptPlan(
   return true;
 }
 
-/** A way out depends only on what the account pays and gets. Strangers can move a market's figures in every block. */
-function keepOwn(plan: Plan): Plan {
-  return { ...plan, effects: plan.effects.filter(({ moved }) => moved !== undefined) };
-}
+const markWayOut = (plan: Plan): Plan => ({ ...plan, isWayOut: true });
 
 async function refusalOf(holder: Holder, call: Call): Promise<Refusal | undefined> {
   try {

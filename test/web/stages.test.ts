@@ -241,14 +241,19 @@ describe("portal: the stages of an action's dialog", () => {
   it("keeps the steps of an action that is partly done, and asks, if a new plan is refused or may repeat it", async () => {
     const stranger = { steps: [{ label: "Second", to: at("stranger"), data: "0x00" }] };
     const stages = [];
-    for (const since of [{ plan: stranger }, { nonce: 1 }, { labels: ["Second"], plan: { warnings: ["Late."] } }]) {
+    for (const since of [
+      { plan: stranger },
+      { nonce: 1 },
+      { at: 1_800_000_301 },
+      { labels: ["Second"], plan: { warnings: ["Late."] } },
+    ]) {
       const { now, confirmed } = await opened({ labels: ["First", "Second"], minedCount: 1, code: "Wallet_Declined" });
       await confirmed();
       Object.assign(scene, { minedCount: Infinity, code: undefined, ...since });
       stages.push(`${await confirmed()} after ${now().stage.of.run.doneCount}`);
       expect(scene.said).to.deep.equal(["First"]);
     }
-    expect(stages).to.deep.equal(["doubted Not_Own after 1", "doubted after 1", "planned after 0"]);
+    expect(stages).to.deep.equal(["doubted Not_Own after 1", "doubted after 1", "doubted after 1", "planned after 0"]);
   });
 
   it("checks again before a payment whose approval took long", async () => {
@@ -260,6 +265,18 @@ describe("portal: the stages of an action's dialog", () => {
     };
     const ending = await confirmed().finally(() => (Date.now = realNow));
     expect([ending, scene.said]).to.deep.equal(["planned", ["Approve"]]);
+  });
+
+  it("lets a Safe pay with its margin a day after its approval, and a key see the new amount", async () => {
+    const stages = [];
+    for (const isContract of [true, false]) {
+      const plan = owing("100,000.00 tUSD");
+      const { confirmed } = await opened({ isContract, plan, minedCount: 1, code: "Wallet_Declined" });
+      await confirmed();
+      Object.assign(scene, { plan: owing("100,022.00 tUSD"), at: scene.at + 86_400, minedCount: 2, code: undefined });
+      stages.push(await confirmed());
+    }
+    expect(stages).to.deep.equal(["done", "planned"]);
   });
 
   it("shows the new figures of what is left, if the action stopped long ago", async () => {

@@ -1,4 +1,5 @@
-import { DRIFT_SEC, findChanges, type Change, type Shown } from "../../server/actions/changes.ts";
+import { SIGNING_DELAY_SEC } from "../../server/actions/action.ts";
+import { DRIFT_SEC, findChanges, type Change, type Moment, type Shown } from "../../server/actions/changes.ts";
 import type { Label } from "../saved/deferred.ts";
 import { englishOf } from "../saved/savedActions.ts";
 import { readLastAction } from "./lastAction.ts";
@@ -27,6 +28,16 @@ export function isPartlyDone(of: Prepared): boolean {
   return listSteps(of, 0, of.run.doneCount).length > 0;
 }
 
+/** Signers take days for each step. The amounts have a margin for that, and a new plan would begin with a new approval. */
+function findDriftSec({ isSlow, run }: Prepared): number {
+  return isSlow && run.doneCount > 0 ? Number(SIGNING_DELAY_SEC) : DRIFT_SEC;
+}
+
+/** Whether a preview is young enough for its figures to have only followed the clock. */
+export function isRecent(of: Prepared, { at }: Moment): boolean {
+  return at - of.moment.at <= findDriftSec(of);
+}
+
 /** What differs now. `now` is undefined if the new plan was refused. `acceptsFigures` lets a recent one differ in numbers. */
 export function compareWith(of: Prepared, now: Prepared | undefined, nonce: number, acceptsFigures: boolean): Changed {
   const { usedCount = 0, mark, doneCount } = of.run;
@@ -36,10 +47,10 @@ export function compareWith(of: Prepared, now: Prepared | undefined, nonce: numb
 
 function findChanged(of: Prepared, now: Prepared, acceptsFigures: boolean): Change[] {
   const passedSec = now.moment.at - of.moment.at;
-  const isRecent = passedSec <= DRIFT_SEC;
+  const isFresh = isRecent(of, now.moment);
   const compare = (was: readonly Label[], is: readonly Label[]) =>
-    findChanges(was.map(toShown), is.map(toShown), acceptsFigures && isRecent ? undefined : passedSec);
-  if (!isPartlyDone(of) || !isRecent) return compare(of.plan.shown ?? listSteps(of), now.plan.shown ?? listSteps(now));
+    findChanges(was.map(toShown), is.map(toShown), acceptsFigures && isFresh ? undefined : passedSec, findDriftSec(of));
+  if (!isPartlyDone(of) || !isFresh) return compare(of.plan.shown ?? listSteps(of), now.plan.shown ?? listSteps(now));
   // The figures of what is left are not those of the whole, and its warnings may be fewer.
   const done = listSteps(of, 0, of.run.doneCount).map(englishOf);
   const left = listSteps(now).filter((label) => !done.includes(englishOf(label)));

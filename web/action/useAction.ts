@@ -149,7 +149,7 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
     setStage({ name: "checking", of });
     noteMined(of);
     const place = ++previewCount.current;
-    const { compareWith, failureOf, isPartlyDone } = await loadParts();
+    const { compareWith, failureOf, isPartlyDone, isRecent } = await loadParts();
     const next = await beforeRefreshes(planned(false));
     const now = next.name === "planned" ? next.of : undefined;
     const moment = now?.moment ?? (await readMoment(of.chain, !isNamed).catch(failureOf));
@@ -165,7 +165,7 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
     if (!isPartlyDone(of)) return setStage({ ...next, changed });
     // No new plan can take the place of the steps that are left, so the visitor decides.
     const isExpected = PARTLY_DONE.includes(failure.code);
-    if (isSame && isExpected) return await send(of);
+    if (isSame && isExpected && isRecent(of, moment)) return await send(of);
     of.run.mark = readLastAction(of.chain);
     setStage({ name: "doubted", of, changed, failure: isExpected ? undefined : failure });
   };

@@ -60,6 +60,11 @@ describe("actions: what has changed since a preview", () => {
     expect(count(`Payee: 0x${"1".repeat(40)}`, `Payee: 0x${"2".repeat(40)}`)).to.equal(1);
   });
 
+  it("leaves the figures that strangers move out of a way out", () => {
+    const plan = { steps: [], effects: [{ label: text("Lent out"), after: "80.1 %" }] };
+    expect([listShown(plan).length, listShown({ ...plan, isWayOut: true }).length]).to.deep.equal([1, 0]);
+  });
+
   it("leaves out the approvals", () => {
     const held = { token: CALL.to, units: 9_000_000n, symbol: "tUSD", decimalCount: 6 };
     const approval = { label: text("Allow"), to: CALL.to, data: "0x095ea7b3" };
