@@ -6,7 +6,9 @@ import { useRef, useState, type SetStateAction } from "react";
 declare const RACKBOND_VERSION: string;
 
 /** Another version may have other fields. */
-const toKey = (name: string) => `rackbond.typed.${RACKBOND_VERSION}/${name}/`;
+const toKey = (name: string) => `rackbond.typed.${RACKBOND_VERSION}/${name && `${name}/`}`;
+const OWNER_KEY = "rackbond.typist";
+let clearedCount = 0;
 
 /** Files, and whatever the browser has no room for. They last until the next reload. */
 const inMemory = new Map<string, unknown>();
@@ -44,6 +46,21 @@ export function forgetKept(form: string): void {
     inMemory.delete(key);
     sessionStorage.removeItem(key);
   }
+}
+
+/**
+ * Forgets all forms if another account or deployment has taken the place of the one that filled them. Returns a key that
+ * changes when they must be drawn anew.
+ */
+export function claimKept(deploymentId: string | undefined, account: string | undefined): number {
+  if (deploymentId === undefined || account === undefined) return clearedCount;
+  const owner = `${deploymentId} ${account.toLowerCase()}`;
+  if ((sessionStorage.getItem(OWNER_KEY) ?? owner) !== owner && isKept("")) {
+    forgetKept("");
+    clearedCount++;
+  }
+  sessionStorage.setItem(OWNER_KEY, owner);
+  return clearedCount;
 }
 
 /** A state that is kept, if it has a name. A part whose name can change needs a key. The value is JSON, unless it `hasFiles`. */

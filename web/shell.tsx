@@ -19,8 +19,10 @@ import { PageHead } from "./components/PageHead.tsx";
 import { WrongChain } from "./components/WrongChain.tsx";
 import { useDemo } from "./demo/useDemo.ts";
 import { countText } from "./format.ts";
+import { useApiQuery } from "./api/api.tsx";
 import { useFreshness } from "./api/freshness.tsx";
 import { isApiBehind, watchApiBehind } from "./api/ownBlock.ts";
+import { claimKept } from "./kept.ts";
 import { useLanguage, useWords } from "./language.tsx";
 import { Menu } from "./menu/Menu.tsx";
 import { MONITOR_ROUTES, ROUTES } from "./routes.tsx";
@@ -41,6 +43,7 @@ export function Shell() {
   const words = useWords(shellWords);
   const [location] = useLocation();
   const { account, isOnChain, isReconnecting, declineSignIn, refill } = useWallet();
+  const formsKey = claimKept(useApiQuery("/v1/deployment").data?.id, account);
   const content = useRef<HTMLElement>(null);
   const shownLocation = useRef(location);
   useEffect(() => {
@@ -81,7 +84,7 @@ export function Shell() {
       </header>
       <main ref={content} className="takes-focus" id="content" tabIndex={-1}>
         <DialogPlace>
-          <PageFence key={location}>
+          <PageFence key={`${location} ${formsKey}`}>
             <Suspense fallback={<Loading lineCount={6} />}>
               {isReconnecting ? (
                 <Loading lineCount={6} />

@@ -1,9 +1,10 @@
 import { expect } from "chai";
+import { id, Wallet } from "ethers";
 import type { Page } from "playwright-core";
 
 import { scaledMs } from "../../server/base/timeLimit.ts";
 import { theStage, type Newcomer, type Stage } from "./stage.ts";
-import { confirmAll, confirmClosing, settled, unfold } from "./visiting.ts";
+import { confirmAll, confirmClosing, connect, settled, unfold } from "./visiting.ts";
 
 const SHOWN_MS = scaledMs(60_000);
 const CHANGES = "Replace a GPU, correct or retire a lot";
@@ -54,6 +55,18 @@ export function describeTypedForms(): void {
       await press("Edit as a file");
       await page.reload();
       expect(await field("Deal file").inputValue()).to.contain('"coupon": "10"');
+    });
+
+    it("does not pass to another account in the same tab", async () => {
+      const wallet = new Wallet(id("first typist"));
+      const other = await stage.visit("/sponsor", { wallet });
+      await connect(other);
+      const coupon = other.page.getByLabel("Coupon", { exact: true });
+      await coupon.fill("10");
+      await other.wallet!.select(new Wallet(id("second typist")));
+      await other.page.getByTestId("faults").waitFor({ state: "detached" });
+      expect(await coupon.inputValue()).to.match(/%$/);
+      await other.context.close();
     });
 
     it("stays in a profile, when another part is changed", async () => {

@@ -1,4 +1,6 @@
 import { Alert, Button, Checkbox, Group, Select, Stack, Text, TextInput } from "@mantine/core";
+import { useInputState } from "@mantine/hooks";
+import { useState } from "react";
 import { AGENT_PLACES, AGENT_UNIT, agentEnvironment } from "../../../server/protocol/agentSettings.ts";
 import { WALL_UNITS, findNamedUnit } from "../../../server/protocol/wallUnits.ts";
 import type { LotDetail } from "../../../server/schemas/api.ts";
@@ -6,7 +8,6 @@ import { useApiQuery } from "../../api/api.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { Hint } from "../../components/Hint.tsx";
 import { Section } from "../../components/Section.tsx";
-import { useKept } from "../../kept.ts";
 import { useWords } from "../../language.tsx";
 import { isSealedLot } from "../../sealed/SealedNote.tsx";
 import { agentWords } from "../../parts/fleet/agentWords.ts";
@@ -28,7 +29,7 @@ interface AgentSetupProps {
 /** The files with which an enrolled host runs its agent. */
 export function AgentSetup({ lot, nodeId }: AgentSetupProps) {
   const words = useWords(agentWords);
-  const [exporter, setExporter] = useKept("agent/exporter", "http://127.0.0.1:9400/metrics");
+  const [exporter, setExporter] = useState("http://127.0.0.1:9400/metrics");
   // nvidia-smi needs the GPUs' device files.
   const unit = exporter.includes("nvidia-smi")
     ? AGENT_UNIT.replace("PrivateDevices=true", "PrivateDevices=false")
@@ -102,16 +103,16 @@ function SettingsPart({ lot, nodeId, exporter, onExporter }: SettingsPartProps) 
   const words = useWords(agentWords);
   const deployment = useApiQuery("/v1/deployment").data;
   const { urls, isIncomplete } = useOracleAddresses();
-  const [typedOracles, setOracles] = useKept<string | undefined>("agent/oracles", undefined);
+  const [typedOracles, setOracles] = useState<string>();
   const oracles = typedOracles ?? urls.join(",");
-  const [isPrivate, setPrivate] = useKept("agent/isPrivate", LOOPBACK.test(window.location.origin));
-  const [allocation, setAllocation] = useKept("agent/allocation", "pod");
-  const [wallUrl, setWallUrl] = useKept("agent/wallUrl", "");
-  const [wallMetric, setWallMetric] = useKept("agent/wallMetric", "");
-  const [wallUnit, setWallUnit] = useKept<string | null>("agent/wallUnit", null);
+  const [isPrivate, setPrivate] = useInputState(LOOPBACK.test(window.location.origin));
+  const [allocation, setAllocation] = useState("pod");
+  const [wallUrl, setWallUrl] = useInputState("");
+  const [wallMetric, setWallMetric] = useInputState("");
+  const [wallUnit, setWallUnit] = useState<string | null>(null);
   const isBare = wallMetric.trim() !== "" && findNamedUnit(wallMetric) === undefined;
   const isHalf = (wallUrl.trim() === "") !== (wallMetric.trim() === "");
-  const [sealing, setSealing] = useKept<Record<string, boolean>>("agent/sealing", {});
+  const [sealing, setSealing] = useState<Record<string, boolean>>({});
   const isSealed = sealing[lot.lotId] ?? isSealedLot(lot);
   const written = environmentOf({
     nodeId,
@@ -163,18 +164,12 @@ function SettingsPart({ lot, nodeId, exporter, onExporter }: SettingsPartProps) 
           />
         </Group>
         <Group align="flex-start" gap="sm" grow preventGrowOverflow={false}>
-          <TextInput
-            label={words.wall}
-            description={words.wallHint}
-            value={wallUrl}
-            onChange={(event) => setWallUrl(event.currentTarget.value)}
-            miw={260}
-          />
+          <TextInput label={words.wall} description={words.wallHint} value={wallUrl} onChange={setWallUrl} miw={260} />
           <TextInput
             label={words.wallMetric}
             description={words.wallMetricHint}
             value={wallMetric}
-            onChange={(event) => setWallMetric(event.currentTarget.value)}
+            onChange={setWallMetric}
             miw={260}
           />
           {isBare && (
@@ -190,11 +185,7 @@ function SettingsPart({ lot, nodeId, exporter, onExporter }: SettingsPartProps) 
             />
           )}
         </Group>
-        <Checkbox
-          label={words.isPrivate}
-          checked={isPrivate}
-          onChange={(event) => setPrivate(event.currentTarget.checked)}
-        />
+        <Checkbox label={words.isPrivate} checked={isPrivate} onChange={setPrivate} />
         <Checkbox
           label={words.seal}
           description={words.sealHint(AGENT_PLACES.seal)}
