@@ -11,6 +11,7 @@ const MARKS = /<InEnglish \/>|\bmarkEnglish\(/;
 const UNMARKED: Record<string, string> = {
   "web/pages/audit/ProofSource.tsx": "a proof, which only programs read",
   "web/pages/audit/attest/AttestForm.tsx": "evidence, which only programs read",
+  "web/pages/audit/attest/EvidenceFiles.tsx": "the same evidence",
   "web/pages/audit/payout/Lines.tsx": "an invoice in the page's language",
   "web/pages/facility/prospectus/DocumentsPart.tsx": "a sponsor's document, whose language is unknown",
   "web/pages/operator/AgentSetup.tsx": "the agent's list of GPUs",

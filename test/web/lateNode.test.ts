@@ -56,7 +56,8 @@ describe("portal: an approval and its call, behind a late node", () => {
     });
     const allowance = () => chain.contracts.classToken(to).allowance(key.address, key.address);
     const outcomeOf = (step: ActionStep) => {
-      const on = { chain, canBatch: false, isSlow: false, onWait: () => undefined, isLeft: () => false };
+      const store = { add: () => ({}), remove: () => undefined };
+      const on = { chain, store, canBatch: false, isSlow: false, onWait: () => undefined, isLeft: () => false };
       return goOn({ steps: [approval, step], doneCount: 0, receipts: [], hashes: [] }, on as unknown as Running).then(
         async () => Number(await coin.balanceOf(PAYEE)),
         (error: unknown) => failureOf(error).code,

@@ -98,15 +98,11 @@ export async function planStatement(context: ActionContext, stating: Stating): P
   const firstEpoch = await readFirstEpoch(context, subject);
   const { fromEpoch = min(toEpoch, max(toEpoch - DAY_HOURS + 1n, firstEpoch ?? 0n)) } = stating;
   demand(fromEpoch <= toEpoch, "Config_Hours", WORDS.badHours);
-  demand(
-    fromEpoch >= (firstEpoch ?? 0n),
-    "Statement_TooEarly",
-    sentence(
-      "The subject of this statement has no history before the hour from {0}. Choose that hour or a later one as the first.",
-      "この検証報告の対象には、{0}からの1時間より前の履歴がありません。最初の時刻には、それ以降を選択してください。",
-      time(epochStartAt(firstEpoch ?? 0n)),
-    ),
-  );
+  const first = utcText(epochStartAt(firstEpoch ?? 0n));
+  demand(fromEpoch >= (firstEpoch ?? 0n), "Statement_TooEarly", {
+    en: `The subject of this statement has no history before the hour from ${first}. Choose that hour or a later one as the first.`,
+    ja: `この検証報告の対象には、${first}からの1時間より前の履歴がありません。最初の時刻には、それ以降を選択してください。`,
+  });
   const ownHash = await reportHashOf(context, toEpoch).catch((error: unknown) => {
     const isUnreported = error instanceof Refusal && ["Statement_NoReport", "Telemetry_NotFiled"].includes(error.code);
     if (isUnreported || stating.headHash === undefined) throw error;
