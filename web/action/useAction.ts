@@ -134,17 +134,22 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
     try {
       await settle(of.run, of.chain);
     } catch (error) {
-      return await halt(of, failureOf(error));
+      await halt(of, failureOf(error));
+      return;
     }
     await confirm(of);
   };
 
-  /** Makes the plan again, and sends the steps that are left if nothing has changed. */
+  /** Begins an action, or goes on with it. */
   const confirm = async (of: Prepared, acceptsFigures = false): Promise<void> => {
     const { steps, doneCount } = of.run;
     // What the page does by itself only completes what the chain has.
     const isRest = doneCount > 0 && steps.slice(doneCount).every((step) => "asks" in step && step.asks === "nothing");
-    if (isRest) return await send(of);
+    await (isRest ? send(of) : sendIfSame(of, acceptsFigures));
+  };
+
+  /** Makes the plan again, and sends the steps that are left if nothing has changed. */
+  const sendIfSame = async (of: Prepared, acceptsFigures: boolean): Promise<void> => {
     // The button is disabled at once, so that a double click does not pay twice.
     setStage({ name: "checking", of });
     noteMined(of);
@@ -158,16 +163,16 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
     // Nothing is awaited from here until `send` has left its mark, so only one of two tabs passes.
     const changed = compareWith(of, now, isUnread ? 0 : moment.nonce, acceptsFigures);
     const isSame = !isUnread && !changed.hasActed && changed.changes.length === 0;
-    if (next.name === "planned")
-      return isSame ? await send(of) : setStage({ ...next, of: { ...next.of, batching: of.batching }, changed });
-    const { failure } = next;
-    if (OF_WALLET.test(failure.code)) return await halt(of, failure);
-    if (!isPartlyDone(of)) return setStage({ ...next, changed });
-    // No new plan can take the place of the steps that are left, so the visitor decides.
-    const isExpected = PARTLY_DONE.includes(failure.code);
-    if (isSame && isExpected && isRecent(of, moment)) return await send(of);
-    of.run.mark = readLastAction(of.chain);
-    setStage({ name: "doubted", of, changed, failure: isExpected ? undefined : failure });
+    const isExpected = next.name === "refused" && isPartlyDone(of) && PARTLY_DONE.includes(next.failure.code);
+    if (isSame && (now !== undefined || (isExpected && isRecent(of, moment)))) await send(of);
+    else if (next.name === "planned") setStage({ ...next, of: { ...next.of, batching: of.batching }, changed });
+    else if (OF_WALLET.test(next.failure.code)) await halt(of, next.failure);
+    else if (!isPartlyDone(of)) setStage({ ...next, changed });
+    else {
+      // No new plan can take the place of the steps that are left, so the visitor decides.
+      of.run.mark = readLastAction(of.chain);
+      setStage({ name: "doubted", of, changed, failure: isExpected ? undefined : next.failure });
+    }
   };
 
   /** Sends the steps that a check has doubted, unless another tab has acted since. */
@@ -210,7 +215,10 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
       await halt(of, failureOf(error));
       return;
     }
-    if (run.doneCount < plan.steps.length) return isLeft.current ? undefined : await confirm(of);
+    if (run.doneCount < plan.steps.length) {
+      if (!isLeft.current) await confirm(of);
+      return;
+    }
     for (const one of repeated) store.remove(one);
     markAction(chain);
     setStage({ name: "done", of });

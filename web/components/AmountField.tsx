@@ -1,5 +1,5 @@
 import { Button, Group, Text, TextInput } from "@mantine/core";
-import { type ReactNode } from "react";
+import type { ReactNode } from "react";
 import { amountWords } from "../../server/wording/amountWords.ts";
 import { amountFault, type TypedAmount } from "../../server/wording/typedAmount.ts";
 import { typedInUnit, textOfAmount } from "../amount.ts";

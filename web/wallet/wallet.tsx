@@ -141,6 +141,7 @@ export function WalletProvider({ children }: { children: ReactNode }) {
     const role = keptWallet(deploymentId)?.role;
     if (role === undefined) {
       // The wallet was one of an earlier world.
+      // eslint-disable-next-line react/set-state-in-effect -- only the browser's storage tells that
       setWallet(undefined);
       setAccount(undefined);
       return;

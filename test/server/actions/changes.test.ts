@@ -3,6 +3,7 @@ import { expect } from "chai";
 import type { Plan } from "../../../server/actions/action.ts";
 import { askAbout, findChanges, listShown } from "../../../server/actions/changes.ts";
 import { walletEffect } from "../../../server/actions/stablecoin/wallet.ts";
+import type { Refusal } from "../../../server/protocol/refusal.ts";
 
 const text = (en: string) => ({ en, ja: en });
 const CALL = { to: "0x000000000000000000000000000000000000dEaD", data: "0x12345678" };
@@ -87,9 +88,12 @@ describe("actions: a question that waits for its answer", () => {
       getTransactionCount: () => Promise.resolve(chain.nonce),
     };
     const planAgain = (): Plan => ({ steps: [], effects: [{ label: text("Payment"), after: chain.owed }] });
-    const ask = () => Promise.resolve(Object.assign(chain, meanwhile) && isYes);
+    const ask = () => {
+      Object.assign(chain, meanwhile);
+      return Promise.resolve(isYes);
+    };
     return await askAbout({ provider, account: CALL.to } as never, { plan: planAgain(), planAgain }, ask).catch(
-      ({ code, facts }: { code: string; facts: { en: string } }) => `${code}: ${facts.en}`,
+      (error: unknown) => `${(error as Refusal).code}: ${String((error as Refusal).facts["en"])}`,
     );
   }
 

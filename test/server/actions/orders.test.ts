@@ -55,8 +55,8 @@ describe("an order that is placed", () => {
       // A repeated request finds the order in the book, where it may have been filled meanwhile.
       const outcomes = [];
       for (status of ["Filled", "Expired", undefined])
-        outcomes.push(await (steps.at(-1) as LateStep).run(signer, []).catch(({ message }: Error) => message));
-      expect(outcomes).to.deep.equal([undefined, "refused", undefined]);
+        outcomes.push(await (steps.at(-1) as LateStep).run(signer, []).catch(String));
+      expect(outcomes).to.deep.equal([undefined, "Error: refused", undefined]);
     }
   });
 });

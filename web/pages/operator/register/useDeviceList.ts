@@ -93,6 +93,7 @@ export function useDeviceList() {
 
   const resume = useEffectEvent(() => dropped.files.length > 0 && void take(dropped.files, dropped.mapping));
   useEffect(() => {
+    // eslint-disable-next-line react/set-state-in-effect -- it starts the worker that reads the kept files
     resume();
     return stop;
   }, []);
