@@ -27,14 +27,15 @@ type Money = Pick<Papers, "assetSymbol" | "assetDecimalCount">;
  * form whose lines are formulas of each other stays whole.
  */
 export function separateTotals(tables: readonly PaperTable[]): PaperTable[] {
-  return tables.flatMap((table) => {
-    const totals = table.rows.filter(({ isTotal }) => isTotal);
-    if (totals.length === 0 || table.rows.some(({ formulas }) => formulas !== undefined)) return table;
-    return [
-      { ...table, rows: table.rows.filter((row) => !totals.includes(row)) },
-      { ...table, name: `${table.name}${TOTALS_ENDING}`, rows: totals },
-    ];
+  const totals: PaperTable[] = [];
+  const bodies = tables.map((table) => {
+    const rows = table.rows.filter(({ isTotal }) => isTotal);
+    if (rows.length === 0 || table.rows.some(({ formulas }) => formulas !== undefined)) return table;
+    totals.push({ ...table, name: `${table.name}${TOTALS_ENDING}`, rows });
+    return { ...table, rows: table.rows.filter((row) => !rows.includes(row)) };
   });
+  // Programs find a sheet by its place.
+  return [...bodies, ...totals];
 }
 
 /** A table as CSV for Excel: UTF-8 with its mark, dates by ISO 8601 in UTC, amounts in whole units with every digit. */

@@ -33,7 +33,7 @@ const LISTS = [
   `${FACILITY}/reports`,
   "/v1/lots",
   "/v1/lots/1/meters?from=490000&to=490002",
-  "/v1/lots/1/record/gpus?hasMonths=true",
+  "/v1/lots/1/record/gpus",
   "/v1/leases",
   "/v1/leases/1/invoices",
   "/v1/receivables",
