@@ -108,7 +108,7 @@ describe("an operator", function () {
     const { provider, world } = stage.job;
     await send(contracts().registry.connect(world.cast.operator.connect(provider)).registerSite("0x4a50", id("Tokyo")));
     await confirm(page);
-    await button("Preview again", dialog()).click();
+    expect(await dialog().getByTestId("changed").innerText()).to.match(/Site \d+ · United States[^]+Site \d+ · /);
     await confirmClosing(page);
     const enrolled = page.getByTestId("enrolled");
     await enrolled.waitFor({ timeout: SENT_MS });
@@ -272,11 +272,14 @@ describe("an operator", function () {
     await button("Replace the GPU").click();
     await dialog().getByText("GPU 2", { exact: true }).waitFor();
     const isUpload = (url: URL) => url.pathname.startsWith("/v1/files/identities/");
-    await page.route(isUpload, (route) => route.abort("aborted"), { times: 1 });
+    await page.route(isUpload, (route) =>
+      route.request().method() === "PUT" ? route.abort("aborted") : route.continue(),
+    );
     await confirm(page);
-    await dialog().getByRole("alert").getByText("This step did not happen").waitFor({ timeout: SENT_MS });
+    await dialog().getByRole("alert").getByText("The outcome is not known yet").waitFor({ timeout: SENT_MS });
+    await page.unroute(isUpload);
     await stage.job.program.follow();
-    await button("Continue with step 2", dialog()).click();
+    await button("Check again", dialog()).click();
     await closeWhenDone(page);
     const published = await fetch(
       `${stage.url}/v1/files/identities/${(await contracts().registry.lot(lotId)).identityRoot}`,

@@ -177,7 +177,8 @@ async function responseOf(href: string, asking: Asking, limitMs?: number): Promi
   );
 }
 
-async function fetched(href: string, init: RequestInit, limitMs?: number): Promise<Response> {
+/** A request whose answer the caller reads. It throws an `ApiProblem` if there is none. */
+export async function fetched(href: string, init: RequestInit, limitMs?: number): Promise<Response> {
   try {
     return await timedFetch(href, init, limitMs);
   } catch (error) {

@@ -4,7 +4,8 @@ import { planReplacement } from "../../../../server/actions/operator/replacing.t
 import type { ReplacedRow } from "../../../../server/protocol/hardware/replacement.ts";
 import { Refusal } from "../../../../server/protocol/refusal.ts";
 import { parseBoards, type Board } from "../../../../server/protocol/telemetry/boardNames.ts";
-import { timedFetch, TRANSFER_MS } from "../../../../server/protocol/timedFetch.ts";
+import { TRANSFER_MS } from "../../../../server/protocol/timedFetch.ts";
+import { fetched } from "../../../api/api.tsx";
 import { handOver, identitiesOf, knownNodes } from "../register/enrolAction.ts";
 import { findKeptBoards, keepBoards } from "../register/keptBoards.ts";
 import { correctionWords } from "./correctionWords.ts";
@@ -42,7 +43,7 @@ export async function planReplacing(context: ActionContext, lotId: bigint, row: 
 /** The boards under a root, with all their names if these are published or this browser has registered them. */
 async function readBoards(identityRoot: string): Promise<Board[] | undefined> {
   const fetchFile = async (kind: string) => {
-    const response = await timedFetch(`/v1/files/${kind}/${identityRoot}`, {}, TRANSFER_MS);
+    const response = await fetched(`/v1/files/${kind}/${identityRoot}`, {}, TRANSFER_MS);
     return response.ok ? response : undefined;
   };
   const file = (await fetchFile("boards")) ?? (await findKeptBoards(identityRoot)) ?? (await fetchFile("identities"));
