@@ -282,14 +282,14 @@ describe("an auditor on the command line", function () {
     });
 
     it("whose balances are the contract's, and whose totals are the sums of their rows", async () => {
-      const balances = [...tableOf("balances").slice(0, 6), tableOf("balances-totals")[0]!];
+      const balances = tableOf("balances");
       const ledgerAssets = await program.contracts.facility(world.deployment.facilities[0]!.address).ledgerAssets();
       expect(balances.slice(0, 6).map((row) => row[5])).to.deep.equal(Array(6).fill("matches the chain"));
       expect([sumOf(balances.slice(0, 6), 3), units(balances[6]![3])]).to.deep.equal([ledgerAssets, ledgerAssets]);
       const movements = tableOf("movements");
-      expect(tableOf("movements-totals")[0]!.slice(3)).to.deep.equal(balances.slice(0, 7).map((row) => row[3]));
-      expect(sumOf(movements, 9)).to.equal(ledgerAssets);
-      for (const [, ...amounts] of [...tableOf("classes"), ...tableOf("classes-totals")])
+      expect(movements.at(-1)!.slice(3)).to.deep.equal(balances.slice(0, 7).map((row) => row[3]));
+      expect(sumOf(movements.slice(0, -1), 9)).to.equal(ledgerAssets);
+      for (const [, ...amounts] of tableOf("classes"))
         expect(
           sumOf(
             amounts.slice(0, 4).map((one) => [one]),
@@ -299,11 +299,12 @@ describe("an auditor on the command line", function () {
     });
 
     it("with the formula of each step of a payment date, which gives what the chain paid", () => {
-      const steps = tableOf("payments");
+      const rows = tableOf("payments");
+      const steps = rows.slice(0, -1);
       expect(steps).to.have.length(9);
       for (const [, , , formula = "", , , dueOnChain] of steps)
         expect(calculated(formula.replace(/^="(.*)"$/, "$1"), 6), formula).to.equal(units(dueOnChain));
-      expect(sumOf(steps, 7)).to.equal(units(tableOf("payments-totals")[0]![5]));
+      expect(sumOf(steps, 7)).to.equal(units(rows.at(-1)![5]));
     });
 
     it("with income by category, names, and the statement's text, but no holder", () => {
@@ -339,7 +340,9 @@ describe("an auditor on the command line", function () {
       await run("auditor papers --out before --to 2025-12-31");
       await run("auditor papers --out after --from 2026-01-01 --samples 12");
       const column = (papers: string, place: number) =>
-        [...tableOf("balances", papers).slice(0, 6), tableOf("balances-totals", papers)[0]!].map((row) => row[place]);
+        tableOf("balances", papers)
+          .slice(0, 7)
+          .map((row) => row[place]);
       expect(column("before", 3)).to.deep.equal(column("before", 4)).and.not.to.deep.equal(column("papers", 3));
       expect([column("after", 1), column("after", 3)]).to.deep.equal([column("before", 3), column("papers", 3)]);
       expect([tableOf("payments", "before"), tableOf("sample", "after")]).to.deep.equal([[], tableOf("sample")]);

@@ -4,14 +4,7 @@ import { FAR_TIME, isFarTime } from "../../protocol/calendar.ts";
 import { withoutFormulas } from "../../protocol/files/cellText.ts";
 import type { Formula } from "../../protocol/files/formula.ts";
 import { formatSigned } from "../../protocol/units.ts";
-import {
-  assetsIn,
-  dayText,
-  TOTALS_ENDING,
-  type PaperCell,
-  type Papers,
-  type PaperTable,
-} from "../../readmodel/audit/paperTable.ts";
+import { assetsIn, dayText, type PaperCell, type Papers, type PaperTable } from "../../readmodel/audit/paperTable.ts";
 import { timeCell } from "../tables/listTable.ts";
 import { openWorkbook, type Cell } from "../tables/workbook.ts";
 
@@ -21,22 +14,6 @@ import { openWorkbook, type Cell } from "../tables/workbook.ts";
 const LIKE_NUMBER = /^\d[\d.,:/\- ]*(?:[eE][+-]?\d+)?$/;
 
 type Money = Pick<Papers, "assetSymbol" | "assetDecimalCount">;
-
-/**
- * The tables as files have them, in which a column adds up to its total: rows of totals are a table of their own. A
- * form whose lines are formulas of each other stays whole.
- */
-export function separateTotals(tables: readonly PaperTable[]): PaperTable[] {
-  const totals: PaperTable[] = [];
-  const bodies = tables.map((table) => {
-    const rows = table.rows.filter(({ isTotal }) => isTotal);
-    if (rows.length === 0 || table.rows.some(({ formulas }) => formulas !== undefined)) return table;
-    totals.push({ ...table, name: `${table.name}${TOTALS_ENDING}`, rows });
-    return { ...table, rows: table.rows.filter((row) => !rows.includes(row)) };
-  });
-  // Programs find a sheet by its place.
-  return [...bodies, ...totals];
-}
 
 /** A table as CSV for Excel: UTF-8 with its mark, dates by ISO 8601 in UTC, amounts in whole units with every digit. */
 export function paperCsv(table: PaperTable, money: Money): string {
@@ -71,14 +48,13 @@ function titlesOf({ columns, rows }: PaperTable, { assetSymbol }: Money): string
 
 /** All tables as one workbook, which needs no setting of decimal mark or separator. */
 export function papersWorkbook(papers: Money & Pick<Papers, "tables">): Buffer {
-  const tables = separateTotals(papers.tables);
   const workbook = openWorkbook(
-    tables.map((table) => ({
+    papers.tables.map((table) => ({
       name: table.name,
       columns: titlesOf(table, papers).map((title, place) => ({ title, width: widthOf(table, place) })),
     })),
   );
-  for (const [sheetIndex, { rows }] of tables.entries())
+  for (const [sheetIndex, { rows }] of papers.tables.entries())
     for (const { cells, formulas } of rows)
       workbook.add(
         sheetIndex,

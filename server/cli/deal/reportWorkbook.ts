@@ -1,8 +1,9 @@
-import type { Cell } from "../../api/tables/workbook.ts";
+import type { Cell, NumberCell } from "../../api/tables/workbook.ts";
 import type { Deal } from "../../model/dealFile.ts";
 import { conclusionTable, premiseOf } from "../../model/risk/conclusion.ts";
 import { className } from "../../model/risk/figureWords.ts";
 import { figureInWords } from "../../model/risk/fileWords.ts";
+import { totalOf } from "../../model/risk/lettings.ts";
 import { markOf } from "../../model/risk/marks.ts";
 import type { ReviewedDeal } from "../../model/risk/reportBooklet.ts";
 import {
@@ -20,11 +21,12 @@ import { day, figure, MONEY, PERCENT, TIMES, writePages, type Page } from "./she
 
 // The credit report as a workbook. What the waterfall pays are numbers, and what follows from them are formulas.
 
-/** A scenario's sheet has a row for the first day, and one for each date. */
+/** A scenario's sheet has a row for the first day, one for each date, and one of totals. */
 interface Column {
   readonly title: string;
   readonly opening?: Cell;
   readonly cellOf: (date: CaseDate, row: number) => Cell;
+  readonly hasTotal?: boolean;
 }
 
 /** A lower yield is printed as -100.00 %. */
@@ -140,7 +142,7 @@ function casePage(deal: Deal, report: CreditReport, scenario: ScenarioReport): P
     valueOf: (date: CaseDate) => number,
     codeOf?: (row: number) => Formula,
     opening: Cell = null,
-  ) => add({ title, opening, cellOf: (date, row) => figure(valueOf(date), MONEY, codeOf?.(row)) });
+  ) => add({ title, opening, hasTotal: true, cellOf: (date, row) => figure(valueOf(date), MONEY, codeOf?.(row)) });
   const tested = (column: number, row: number) =>
     formula`SUM(${cellAt(column, Math.max(1, row + 1 - deal.covenants.dscrPeriods))}:${cellAt(column, row)})`;
   const whole = (column: number) => formula`${cellAt(column, 0, name)}:${cellAt(column, dates.length)}`;
@@ -240,8 +242,13 @@ function casePage(deal: Deal, report: CreditReport, scenario: ScenarioReport): P
 }
 
 function rowsOf(columns: readonly Column[], dates: readonly CaseDate[]): Cell[][] {
-  return [
+  const rows = [
     columns.map(({ opening = null }) => opening),
     ...dates.map((date, place) => columns.map(({ cellOf }) => cellOf(date, place + 1))),
   ];
+  const totals = columns.map(({ hasTotal = false }, column) => {
+    const total = totalOf(rows.map((row) => Number((row[column] as NumberCell | null)?.number ?? 0)));
+    return hasTotal ? figure(total, MONEY, formula`SUM(${cellAt(column, 0)}:${cellAt(column, dates.length)})`) : null;
+  });
+  return [...rows, totals.with(0, "Total")];
 }

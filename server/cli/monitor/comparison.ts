@@ -1,7 +1,6 @@
 import { rowsIn, summaryLines, type PaperFiles } from "../../base/savedPapers.ts";
 import { FIRST_FORMAT, FIRST_TABLES, MONTH_FILES } from "../../monitor/months.ts";
 import { contentOf, readPdf, readWorkbook } from "../../monitor/paperContent.ts";
-import { TOTALS_ENDING } from "../../readmodel/audit/paperTable.ts";
 import { STATES } from "../../readmodel/collateral/figures.ts";
 
 // Compares a saved month with its recomputation, which another version may word and lay out differently. The CSV tables
@@ -38,15 +37,12 @@ export function differencesOf(saved: PaperFiles, again: PaperFiles, format: numb
       const isSame = Buffer.from(`${summaryLines(saved).join("\n")}\n`).equals(bytes);
       return isSame ? undefined : "it does not say what summary.csv says";
     }
-    const table = name.slice(0, -4);
-    // Up to 0.10.0, a table's file had its totals too.
-    const totalsName = `${table}${TOTALS_ENDING}.csv`;
-    const totals = totalsName in saved || !(totalsName in again) ? [] : rowsIn(again[totalsName]).slice(1);
-    if (totals.length === 0 && contentOf(name, bytes) === contentOf(name, other)) return undefined;
+    if (contentOf(name, bytes) === contentOf(name, other)) return undefined;
     if (name.endsWith(".json")) return "it is another proof";
+    const table = name.slice(0, -4);
     if (new Set(tables.get(table)?.[0]).size < (FIRST_TABLES[table] ?? 0)) return "it lacks a column";
     if (name.endsWith(".csv"))
-      return tableDifference(rowsIn(bytes), [...rowsIn(other), ...totals], isFirst, (text) => note(`${name} ${text}.`));
+      return tableDifference(rowsIn(bytes), rowsIn(other), isFirst, (text) => note(`${name} ${text}.`));
     note(
       `${name} is not as this version writes it; its figures were compared, but not its layout, charts or formulas.`,
     );

@@ -37,9 +37,6 @@ export interface PaperTable {
   readonly rows: readonly PaperRow[];
 }
 
-/** Ends the name of the file or sheet that has a table's totals. */
-export const TOTALS_ENDING = "-totals";
-
 /** The working papers of a facility for a period. */
 export interface Papers {
   readonly facility: string;

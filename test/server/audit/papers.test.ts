@@ -2,19 +2,13 @@ import { execFileSync, spawnSync } from "node:child_process";
 
 import { expect } from "chai";
 import { id } from "ethers";
-import { unzipSync } from "fflate";
 
 import { papersPdf } from "../../../server/api/papers/papersPdf.ts";
-import { papersZip } from "../../../server/api/papers/papersZip.ts";
 import { paperCsv } from "../../../server/api/papers/spreadsheets.ts";
 import type { HistoryEvent } from "../../../server/schemas/history.ts";
 import { drawSample } from "../../../server/audit/sample.ts";
-import { rowsIn } from "../../../server/base/savedPapers.ts";
-import { differencesOf } from "../../../server/cli/monitor/comparison.ts";
-import { FORMAT } from "../../../server/monitor/months.ts";
-import { readWorkbook } from "../../../server/monitor/paperContent.ts";
 import { incomeTable } from "../../../server/readmodel/audit/incomeTable.ts";
-import { columnsOf, totalOf, type PaperCell } from "../../../server/readmodel/audit/paperTable.ts";
+import type { PaperCell } from "../../../server/readmodel/audit/paperTable.ts";
 import { needs } from "../../needs.ts";
 import { ADDRESS, HASH } from "../api/sample.ts";
 import { samplePapers } from "../api/sampleAudit.ts";
@@ -81,28 +75,6 @@ describe("the income in working papers", () => {
 });
 
 describe("the files of working papers", () => {
-  it("have a table's totals apart from its rows, and a month that was saved with them still passes", async () => {
-    const rows = [{ cells: ["a", { assets: 1_000_000n }, null] }, { cells: ["b", { assets: 2_000_000n }, null] }];
-    const table = {
-      name: "income",
-      title: "Income",
-      lead: "",
-      columns: columnsOf({ Kind: 1, Amount: 1, Note: 1 }),
-      rows: [...rows, totalOf(rows, "Total")],
-    };
-    const papers = { ...papersOf(), tables: [table] };
-    const files = unzipSync(await papersZip(papers));
-    const sheets = readWorkbook(files["working-papers.xlsx"]!);
-    for (const [name, kinds] of Object.entries({ income: ["a", "b"], "income-totals": ["Total"] }))
-      for (const read of [rowsIn(files[`${name}.csv`]), sheets.get(name)!])
-        expect(read.slice(1).map(([kind]) => kind)).to.deep.equal(kinds);
-
-    const compare = (csv: string) => differencesOf({ "income.csv": Buffer.from(csv) }, files, FORMAT, () => undefined);
-    expect(compare(paperCsv(table, papers))).to.deep.equal([]);
-    expect(compare(paperCsv(table, papers).replace("Total,3", "Total,4"))).to.have.length(1);
-    expect(compare(paperCsv({ ...table, rows }, papers))).to.have.length(1);
-  });
-
   it("are CSV that Excel opens: a byte-order mark, dates, whole units, and text that stays text", () => {
     const papers = papersOf(
       ["株式会社 Müller, GmbH", { assets: -1_234_567_890_001n }, { dayAt: 1_770_076_800n }],

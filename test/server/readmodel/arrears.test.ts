@@ -201,10 +201,10 @@ describe("a facility in arrears", () => {
     expect((await tableOf("summary")).flat()).to.contain("compared with the contract and its tokens; no exceptions");
   });
 
-  it("keeps the sheets of the working papers in their places, with the invoices and the totals after them", async () => {
+  it("keeps the sheets of the working papers in their places, with the invoices after them", async () => {
     const sheets = await readWorkbook(Buffer.from(unzipSync(await fileOf("/papers.zip"))["working-papers.xlsx"]!));
-    expect(sheets.map(({ sheet }) => sheet).join(" ")).to.match(
-      /^summary arrears parties balances movements classes income payments population sample statements invoices( \w+-totals)+$/,
+    expect(sheets.map(({ sheet }) => sheet).join(" ")).to.equal(
+      "summary arrears parties balances movements classes income payments population sample statements invoices",
     );
   });
 
