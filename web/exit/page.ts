@@ -163,7 +163,9 @@ async function offer(
   const { signer, provider, chainId, keepTo } = chain;
   const outcome = element("small");
   showLine(text, ...[`To ${to}`, ...effects].map((line) => element("small", line)), outcome);
-  const isAgreed = await askAbout(chain, asked, () => confirmStep(outcome));
+  // The buttons go at once. The text stays if the check fails.
+  const ask = () => confirmStep(outcome).finally(() => (outcome.textContent = "Not sent so far"));
+  const isAgreed = await askAbout(chain, asked, ask);
   outcome.textContent = isAgreed ? "Given to your wallet" : "Skipped";
   if (!isAgreed) return false;
   // The gas of interest and appraisals depends a little on the block's time.
