@@ -95,10 +95,10 @@ describe("the portal with others' wallets and browsers", function () {
       await page.goto("/portfolio");
       await page.getByRole("main").getByRole("link", { name: "Borrow", exact: true }).click();
       await page.getByRole("textbox", { name: "You pledge" }).fill("2000");
-      await page.getByRole("textbox", { name: "You borrow" }).fill("1000");
+      await page.getByRole("textbox", { name: "You borrow" }).fill("900");
       await press(page, "Review loan");
       await confirm(page);
-      expect(await ending()).to.match(/^You borrowed 1,000\.00 tUSD against 2,000/);
+      expect(await ending()).to.match(/^You borrowed 900\.00 tUSD against 2,000/);
       expect(wallet.prompts).to.deep.equal(["transaction"]);
     });
 
@@ -179,10 +179,10 @@ describe("the portal with others' wallets and browsers", function () {
         await click(/^Open Portfolio$/);
         await click(/^Borrow$/);
         await type("You pledge", "2000");
-        await type("You borrow", "1000");
+        await type("You borrow", "900");
         await click(/^Review loan$/);
         await click(START);
-        await see(/You borrowed 1,000\.00 tUSD against 2,000/);
+        await see(/You borrowed 900\.00 tUSD against 2,000/);
       });
 
       it("an operator registers a lot", async () => {
