@@ -9,7 +9,10 @@ import { useLabels } from "./labels.ts";
 export function Changes({ changed, children }: { changed: Changed; children?: ReactNode }) {
   const words = useWords(dialogWords);
   const say = useLabels();
-  const { changes, hasActed, isBegun } = changed;
+  const { hasActed, isBegun } = changed;
+  const lines = changed.changes.map(({ was, is }) => ({ was: was && say(was), is: is && say(is) }));
+  // Two labels can have one translation.
+  const changes = [...new Map(lines.map((line) => [JSON.stringify(line), line])).values()];
   return (
     <Alert color="yellow" title={isBegun ? words.restHeldBack : words.heldBack} role="alert" data-testid="changed">
       <Stack gap="xs" style={{ overflowWrap: "anywhere" }}>
@@ -17,8 +20,8 @@ export function Changes({ changed, children }: { changed: Changed; children?: Re
         {changes.length > 0 && <Text size="sm">{words.hasChanged}</Text>}
         {changes.map(({ was, is }, place) => (
           <Text key={place} size="sm">
-            {was !== undefined && <del style={{ display: "block" }}>{say(was)}</del>}
-            {is !== undefined && <b>{say(is)}</b>}
+            {was !== undefined && <del style={{ display: "block" }}>{was}</del>}
+            {is !== undefined && <b>{is}</b>}
           </Text>
         ))}
         {children}
