@@ -53,7 +53,7 @@ export function BuyPanel({ facts, of, input }: TrancheProps & { input: AmountInp
         </div>
         {(isTraded || isOrdering) && control}
       </div>
-      {isTraded && !isOrdering && search.has("order") && <ChosenOrder {...{ facts, of, isBuying }} />}
+      {isTraded && !isOrdering && search.has("order") && <ChosenOrder facts={facts} of={of} isBuying={isBuying} />}
       {isRefunding ? (
         <p>{words.refundLead}</p>
       ) : refusal !== undefined ? (
